@@ -39,6 +39,7 @@ nav:
           - guides/volumes.md
           - guides/databases.md
           - guides/jobs.md
+          - guides/maintain-application.md
           - guides/send-mail.md
           - guides/automatic-updates.md
           - guides/remove-images.md

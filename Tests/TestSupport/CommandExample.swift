@@ -110,6 +110,10 @@ package struct CommandExample: Sendable {
     /// Only the commands and options count here, because the tests choose their own values.
     private static let runByOtherTests = [
         Self(
+            test: "a port is forwarded, and a one-off container runs while its stack is paused",
+            lines: ["forward site_station 19780:80", "run almanac_app --user 0 --workdir / --env A=b -- env"]
+        ),
+        Self(
             test: "images that nothing needs are removed, and can be pushed again",
             lines: ["image prune --dry-run", "image prune --format json", "image remove NAME --yes --format json"]
         ),

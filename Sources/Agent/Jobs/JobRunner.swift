@@ -33,9 +33,11 @@ struct JobRunner: Sendable {
         // Also check for an unfinished volume replacement or data rollback, because those do not mark deployment jobs
         // as paused.
         let swap = PendingSwap.all(among: deployed).first { model.map($0.affects) ?? false }
-        guard let model, model.spec.labels?[Labels.paused] == nil, swap == nil else {
-            run.state = model == nil ? .failed : .skipped
-            run.reason = model == nil ? "\(name) is not deployed" : "\(name) is paused"
+        let isPaused = Self.isPaused(model, in: job.stack, among: deployed)
+        guard let model, !isPaused, swap == nil else {
+            let isMissing = model == nil && !isPaused
+            run.state = isMissing ? .failed : .skipped
+            run.reason = isMissing ? "\(name) is not deployed" : "\(name) is paused"
             if let swap { run.reason = "\(swap.title) has not finished" }
             run.end = now
             try await record(run)
@@ -54,15 +56,29 @@ struct JobRunner: Sendable {
         return run
     }
 
-    /// Builds the job's spec from the service's spec. It omits ports, aliases, labels and the health check, so that the
-    /// job is never mistaken for the service.
+    /// Whether a job's service is paused. A deployment job has no such label, so the rest of its stack decides.
+    private static func isPaused(_ model: Docker.Service?, in stack: String, among all: [Docker.Service]) -> Bool {
+        if model?.spec.labels?[Labels.paused] != nil { return true }
+        guard model?.isJob ?? true else { return false }
+        return all.contains { $0.spec.labels?[Labels.stack] == stack && $0.spec.labels?[Labels.pausedByFile] != nil }
+    }
+
     static func spec(of job: Job, run: String, like model: JSONValue, on node: String?) -> JSONValue {
+        var spec = singleTask(like: model, command: job.command, on: node)
+        spec["Name"] = .string(prefix + job.name)
+        spec["Labels"] = [Labels.job: .string(job.name), Labels.run: .string(run)]
+        return spec
+    }
+
+    /// Builds an unnamed spec for one task from a service's spec. It omits ports, aliases, labels and the health check,
+    /// so that the task is never mistaken for the service.
+    static func singleTask(like model: JSONValue, command: [String]?, on node: String?) -> JSONValue {
         var task = model["TaskTemplate"]
         task["RestartPolicy"] = ["Condition": "none"]
         task["ContainerSpec"]["Labels"] = [:]
         task["ContainerSpec"]["Healthcheck"] = ["Test": ["NONE"]]
         task["ContainerSpec"]["TTY"] = false
-        if let command = job.command {
+        if let command {
             task["ContainerSpec"]["Command"] = .array(command.map(JSONValue.string))
             task["ContainerSpec"]["Args"] = .null
         }
@@ -71,7 +87,6 @@ struct JobRunner: Sendable {
         }
         if let node { task["Placement"] = ["Constraints": [.string("node.id==\(node)")]] }
         return [
-            "Name": .string(prefix + job.name), "Labels": [Labels.job: .string(job.name), Labels.run: .string(run)],
             "TaskTemplate": task,
             "Mode": ["Replicated": ["Replicas": 1]], "EndpointSpec": ["Mode": "dnsrr"],
         ]

@@ -36,7 +36,11 @@ struct JobScheduler: Service {
     private func pass(_ begun: inout [String: Int]) async throws {
         let jobs = jobs
         let now = Date()
-        if await table.lastReading()?.view.services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) == true {
+        let services = await table.lastReading()?.view.services ?? []
+        if services.contains(where: { $0.name.hasPrefix(OneOffRun.prefix) }) {
+            try await OneOffRunner(docker: runner.docker).removeAbandoned(now: now)
+        }
+        if services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) {
             try await runner.collect(jobs, now: now, ended: ended)
         }
         for job in jobs {

@@ -7,7 +7,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Runs scheduled jobs, and serves the API that lists and starts them.
+/// Runs scheduled jobs and one-off containers, and serves the API that lists and starts them.
 struct JobsPart: AgentPart {
     let system = JobsSystem.name
     private let clock: JobScheduler
@@ -34,6 +34,10 @@ struct JobsPart: AgentPart {
     var services: [any Service] { [clock] }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
+        let oneOffs = OneOffRunner(docker: clock.runner.docker)
+        router.accept(JobsAPI.startOneOff) { call in try await oneOffs.start(call.body()) }
+        router.serve(JobsAPI.renewOneOff) { call in try await oneOffs.renew(call.parameter("id"), now: Date()) }
+        router.accept(JobsAPI.removeOneOff) { call in try await oneOffs.remove(call.parameter("id")) }
         router.serve(JobsAPI.host) { _ in try await statuses() }
         router.serve(JobsAPI.estate) { _ in
             do { return try await statuses() } catch {

@@ -125,7 +125,8 @@ struct SwarmReader: Sendable {
             .reduce(into: [String: Int]()) { counts, task in counts[task.service ?? "", default: 0] += 1 }
         // A task that finds no host has not failed, but its reason for waiting is worth showing.
         let stuck = Dictionary(grouping: tasks.filter { $0.waiting?.words != nil }) { $0.service ?? "" }
-        return services.filter { $0.spec.labels?[Labels.job] == nil }.map { service in
+        let lasting = services.filter { $0.spec.labels?[Labels.job] == nil && $0.spec.labels?[Labels.oneOff] == nil }
+        return lasting.map { service in
             let troubled = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
             var status = service.status(failed: troubled, running: running[service.id] ?? 0)
             let finished = service.finished(among: tasks).count

@@ -34,7 +34,8 @@ package struct TrivetCommand: AsyncParsableCommand {
                 name: "Operation",
                 subcommands: [
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
-                    ExecCommand.self, ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
+                    ExecCommand.self, RunCommand.self, ForwardCommand.self,
+                    ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
                     EventsCommand.self, AlertsCommand.self, MetricsCommand.self,
                     VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self, ServerCommand.self,
                 ]

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Estate
-import FoundationEssentials
 import Hosts
 import Operations
 import Planning
@@ -28,44 +27,19 @@ struct ExecCommand: AsyncParsableCommand {
         completion: .estate(.services)
     )
     var name: String
-    @Argument(
-        parsing: .postTerminator,
-        help: "The program and its arguments. Defaults to bash, or to sh if bash is missing."
-    )
-    var command: [String] = []
-    @Option(
-        name: [.customShort("u"), .long],
-        help: ArgumentHelp("Run as this user name or UID, optionally followed by :GROUP.")
-    )
-    var user: String?
-    @Option(name: [.customShort("w"), .long], help: ArgumentHelp("Run in this directory.", valueName: "path"))
-    var workdir: String?
-    @Option(
-        name: [.customShort("e"), .long],
-        help: ArgumentHelp(
-            "Set an environment variable. Without =VALUE, the local value is used. Can be repeated.",
-            valueName: "name=value"
-        )
-    )
-    var env: [String] = []
+    @OptionGroup var options: ProgramOptions
 
     func run() async throws {
         let context = try estate.context()
         let workspace = context.workspace
-        let variables = try ContainerProgram.variables(env, ProcessInfo.processInfo.environment)
+        var program = try options.program()
         let container = try await EstateClient(context).ask { [name] found, _ in
             try found.container(toRunIn: name)
         }
         guard let host = try workspace.draft().host(named: container.host) else {
             throw Failure(.failed, "the container's host is not in the estate file", host: container.host)
         }
-        let program = ContainerProgram(
-            container: container.id,
-            words: command,
-            user: user,
-            directory: workdir,
-            variables: variables
-        )
+        program.container = container.id
         let isInteractive = Terminal.isInteractive
         let script = program.command(isInteractive: isInteractive).description
         try ProcessReplacement.become(

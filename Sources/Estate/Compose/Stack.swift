@@ -25,6 +25,8 @@ package struct Stack: Codable, Sendable, Equatable {
     /// Whether new services are created with zero replicas, because the stack's data still has to be migrated from an
     /// old server.
     package var beginsPaused = false
+    /// Whether the estate file sets `paused: true` for the stack.
+    package var isPausedInFile: Bool?
     /// How long a deployment waits for each job, in seconds.
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.

@@ -45,11 +45,24 @@ extension StackConversion {
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
         stack.externalUses = externalUses(converted)
         stack.outsidePaths = files.outside.sorted().map(secrets.shown)
-        stack.beginsPaused = spec.from != nil
-        stack.remarks =
-            parts.remarks.sorted()
-            + (stack.beginsPaused ? ["new services are paused until `trivet move \(spec.name)`"] : [])
+        stack.remarks = parts.remarks.sorted()
+        setPauses(of: &stack)
         return stack
+    }
+
+    private func setPauses(of stack: inout Stack) {
+        stack.beginsPaused = spec.from != nil
+        if stack.beginsPaused { stack.remarks.append("new services are paused until `trivet move \(spec.name)`") }
+        guard spec.isPaused else { return }
+        stack.isPausedInFile = true
+        stack.remarks.append("no service or job runs while the estate file sets `paused: true`")
+        for service in stack.services where service.replicas == nil && !service.isJob {
+            fault(
+                inEstate: "paused",
+                "`\(service.name)` is a global service, which cannot be paused",
+                "remove `mode: global` from the service in \(spec.compose), or remove `paused`"
+            )
+        }
     }
 
     private func check(topLevel entry: MappingCursor.Entry) {

@@ -2,7 +2,7 @@ import Escaping
 
 enum StacksReader {
     private static let keys = [
-        "compose", "routes", "private_ports", "update", "env", "volumes", "metrics", "from", "reads", "dumps",
+        "compose", "routes", "private_ports", "update", "env", "volumes", "metrics", "paused", "from", "reads", "dumps",
     ]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
@@ -45,6 +45,7 @@ enum StacksReader {
         stack.reads = mapping["reads"]?.list("a list of paths, such as `reads: [stacks/\(entry.key)]`")?.compactMap {
             $0.text("a path")
         }
+        stack.isPaused = mapping["paused"]?.flag() ?? false
         stack.from = mapping["from"]?.text(
             "the old server, such as `from: root@old.example`",
             where: { SSHTarget(login: $0) != nil },

@@ -195,6 +195,8 @@ package struct StackSpec: Sendable, Equatable {
     package var updateRule = UpdateRule()
     /// The SSH login of the server that the stack is being migrated from. If set, new services are created paused.
     package var from: String?
+    /// Whether the stack is deployed without running its services and jobs.
+    package var isPaused = false
     /// The values for `${…}` in the Compose file, sorted by name. They override those in `.env`.
     package var environment: [EnvironmentValue]
     /// The volumes that have settings in the estate file, sorted by name. The Compose file may declare more.

@@ -24,6 +24,12 @@ package enum Labels {
     package static let rolledBack = "trivet.rolled-back"
     /// Marks a paused service, and holds the number of replicas to restore when it is resumed.
     package static let paused = "trivet.paused"
+    /// Marks a service that is paused only because the estate file pauses its stack.
+    package static let pausedByFile = "trivet.paused-by-file"
+    /// Marks the temporary service of `trivet run`, and holds the stack of the service that it copies.
+    package static let oneOff = "trivet.one-off"
+    /// Holds the Unix time at which `trivet run` last confirmed that it still needs its temporary service.
+    package static let renewed = "trivet.renewed"
     /// Holds the unique ID of a job's run.
     package static let run = "trivet.run"
     /// Marks a run of a scheduled job, and holds the job's name.

@@ -27,7 +27,7 @@ package enum ProcessReplacement {
     }
 
     /// Whether standard output can run out of space, which a pipe, a socket or a terminal cannot.
-    private static var writesFile: Bool {
+    static var writesFile: Bool {
         var status = stat()
         guard unsafe fstat(STDOUT_FILENO, &status) == 0, isatty(STDOUT_FILENO) == 0 else { return false }
         return ![S_IFIFO, S_IFSOCK].contains(status.st_mode & S_IFMT)

@@ -153,6 +153,7 @@ extension Docker.Service {
             healthTimeout: spec.taskTemplate?.containerSpec?.health?.timeout
         )
         observed.hold = hold
+        if spec.labels?[Labels.pausedByFile] != nil { observed.isPausedByFile = true }
         observed.login = spec.labels?[Labels.login]
         observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
         observed.ended = spec.labels?[Labels.ended]

@@ -54,9 +54,7 @@ extension Stack {
     }
 
     func isPaused(_ service: Service, among running: [Observed.Service]) -> Bool {
-        // Keep each deployed service's paused state. A skipped job has no Swarm service to read that state from, so
-        // derive it from the stack's other services.
-        running.first { $0.name == service.name }?.isPaused ?? (beginsPaused && running.allSatisfy(\.isPaused))
+        pause(of: service, among: running) != nil
     }
 
     /// Builds the Compose document to deploy. It uses the plan's images and keeps paused services stopped.
@@ -90,6 +88,9 @@ extension Stack {
         }
         for service in services where isPaused(service, among: running) {
             if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }
+            if pause(of: service, among: running) == .byFile {
+                document.setLabel(Labels.pausedByFile, to: "yes", of: service.name)
+            }
         }
         return document
     }

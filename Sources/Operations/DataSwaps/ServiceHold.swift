@@ -61,7 +61,8 @@ struct ServiceHold: Sendable {
 
     private func isJobOnData(_ service: Docker.Service) -> Bool {
         let scheduled = access.estate.jobs.first { $0.name == service.spec.labels?[Labels.job] }
-        return service.isJob && (swap.affects(service) || swap.stacks.contains { $0 == scheduled?.stack })
+        let stack = scheduled?.stack ?? service.spec.labels?[Labels.oneOff]
+        return service.isJob && (swap.affects(service) || swap.stacks.contains { $0 == stack })
     }
 
     /// Waits for the matching tasks to end. Jobs are never stopped, because an interrupted migration may not be

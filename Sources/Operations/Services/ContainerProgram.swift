@@ -1,8 +1,8 @@
 package import Planning
 
 /// Builds the `docker exec` command that runs a program in a container.
-package struct ContainerProgram {
-    var container: String
+package struct ContainerProgram: Sendable {
+    package var container: String
     /// The program and its arguments. An empty list starts bash, or sh if the container has no bash.
     var words: [String]
     var user: String?

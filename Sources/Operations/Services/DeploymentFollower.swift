@@ -48,9 +48,10 @@ package struct DeploymentFollower: Sendable {
             if stopping() { break }
         }
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
-        // Skip stacks that are still being migrated, because they are paused.
-        let names = Set(changed.filter { $0.from == nil }.flatMap(\.routes).map(\.hostName))
-        let ports = Set(changed.filter { $0.from == nil }.flatMap(\.privatePorts).map(\.number))
+        // Skip paused stacks, including those that are still being migrated.
+        let running = changed.filter { $0.from == nil && !$0.isPaused }
+        let names = Set(running.flatMap(\.routes).map(\.hostName))
+        let ports = Set(running.flatMap(\.privatePorts).map(\.number))
         let follower = RouteFollower(asking: host, of: hosts, time: time)
         for problem in await follower.problems(at: names, privatePorts: ports, stopping: stopping, report: report) {
             await report("note: \(problem)")

@@ -20,6 +20,8 @@ extension Stack: ResourceValue {
             /// Whether the service is paused. It then runs no tasks, and `replicas` is the count that resuming
             /// restores.
             package var isPaused: Bool
+            /// Whether the service has the label ``Labels/pausedByFile``.
+            package var isPausedByFile: Bool?
             /// The published host ports, by container port such as `80/tcp`. The value is 0 if Docker assigns the port.
             package var ports: [String: Int]?
             /// The health check's timeout in nanoseconds, if the service sets one.
@@ -137,14 +139,15 @@ extension Stack: ResourceValue {
 
     private func difference(from observed: Observed) -> Change? {
         guard !observed.services.isEmpty else {
+            if isPausedInFile == true, deployedServices.isEmpty { return nil }
             return Change(
                 .create,
                 "deploy",
-                details: services.map { "\($0.name): \(Self.words($0, observed))" } + remarks + jobs
+                details: deployedServices.map { "\($0.name): \(Self.words($0, observed))" } + remarks + jobs
             )
         }
         var details: [String] = []
-        for service in services {
+        for service in deployedServices {
             let deployed = observed.services.first { $0.name == service.name }
             guard let deployed else {
                 details.append("\(service.name): new, \(Self.words(service, observed))")
@@ -160,7 +163,7 @@ extension Stack: ResourceValue {
     }
 
     private var jobs: [String] {
-        guard services.contains(where: \.isJob) else { return [] }
+        guard deployedServices.contains(where: \.isJob) else { return [] }
         return rounds.joined().filter(\.isJob).map { job in
             let waiting = services.filter { $0.needs.contains(job.name) }.map(\.name).joined(separator: ", ")
             return "\(job.name): runs once" + (waiting.isEmpty ? "" : ", before \(waiting)")
@@ -185,17 +188,14 @@ extension Stack: ResourceValue {
             let new = service.replicas.map { "\($0)" } ?? "global"
             details.append("\(service.name): replicas \(old) → \(new)")
         }
-        if let ports = deployed.ports {
-            for port in service.chosenPorts where ports[port] != 0 {
-                let old = ports[port].map { "host port \($0)" } ?? "not published"
-                details.append("\(service.name): port \(port): \(old) → one that Docker chooses")
-            }
-        }
+        details += Self.portChanges(service, deployed)
         if details.isEmpty, deployed.configuration != service.configuration {
             details.append(
                 "\(service.name): \(deployed.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
             )
         }
+        let willBePaused = pause(of: service, among: observed.services) != nil
+        if willBePaused != deployed.isPaused { details.append("\(service.name): \(willBePaused ? "pause" : "resume")") }
         if deployed.hold?.hasRollback == false {
             details.append("\(service.name): no longer waits for an interrupted volume replacement")
         }
@@ -209,13 +209,21 @@ extension Stack: ResourceValue {
         } else if !details.isEmpty, stays, old.tag != new.tag {
             details.append("\(service.name): stays at \(old.version), which `update.tags` allows")
         }
-        if !details.isEmpty, deployed.isPaused { details.append("\(service.name): stays paused") }
+        if !details.isEmpty, deployed.isPaused, willBePaused { details.append("\(service.name): stays paused") }
         if !details.isEmpty, deployed.update?.isRollback ?? false {
             details.append(
                 "\(service.name): Swarm rolled its last update back; see `trivet logs \(name)_\(service.name)`"
             )
         }
         return details
+    }
+
+    private static func portChanges(_ service: Service, _ deployed: Observed.Service) -> [String] {
+        guard let ports = deployed.ports else { return [] }
+        return service.chosenPorts.filter { ports[$0] != 0 }.map { port in
+            let old = ports[port].map { "host port \($0)" } ?? "not published"
+            return "\(service.name): port \(port): \(old) → one that Docker chooses"
+        }
     }
 
     private static func short(_ digest: String?) -> String { digest.map { "\($0.prefix(19))…" } ?? "no digest" }

@@ -15,7 +15,9 @@ extension OutdatedTasks {
         self.init()
         let deployed = Dictionary(swarm.services.map { ($0.spec.name, $0) }) { first, _ in first }
         for stack in wanted {
-            let isOutdated = stack.services.contains { deployed["\(stack.name)_\($0.name)"]?.isBehind($0) == true }
+            let isOutdated = stack.deployedServices.contains {
+                deployed["\(stack.name)_\($0.name)"]?.isBehind($0) == true
+            }
             if isOutdated { stacks.append(stack.name) }
             let services = stack.services.compactMap { deployed["\(stack.name)_\($0.name)"] }
             ending += services.filter { $0.isReplacingTasks(in: swarm) }.map { "the update of \($0.spec.name)" }

@@ -25,6 +25,7 @@ package enum ServiceChange: Sendable, Equatable {
         /// The number of replicas to restore on resume, or nil if the service is not paused.
         package var paused: Int?
         package var hold: DataHold?
+        package var isPausedByFile = false
 
         package init(name: String, replicas: Int?, paused: Int? = nil) {
             self.name = name
@@ -36,6 +37,7 @@ package enum ServiceChange: Sendable, Equatable {
             name = service.spec.name
             replicas = service.spec.mode?.replicated.map { $0.replicas ?? 1 }
             hold = DataHold(service)
+            isPausedByFile = service.spec.labels?[Labels.pausedByFile] != nil
             paused = service.spec.labels?[Labels.paused].flatMap { Int($0) }
         }
     }
@@ -63,8 +65,8 @@ package enum ServiceChange: Sendable, Equatable {
         switch self {
         case .resume, .release:
             let resuming = service.paused.map { ["--replicas", "\($0)", "--label-rm", Labels.paused] } ?? []
-            return update(try (starts(service) ? resuming : []) + holdOptions(for: service))
-        case .pause, .hold: return update(try pausing() + holdOptions(for: service))
+            return update(try (starts(service) ? resuming : []) + labelOptions(for: service))
+        case .pause, .hold: return update(try pausing() + labelOptions(for: service))
         case _ where service.paused != nil:
             guard let swap = service.hold?.next else {
                 throw refusal("\(service.name) is paused", "trivet service resume \(service.name)")
@@ -96,6 +98,13 @@ package enum ServiceChange: Sendable, Equatable {
         case .restart, .scale, .move: break
         }
         return hold.swaps.isEmpty ? nil : hold
+    }
+
+    private func labelOptions(for service: Service) throws -> [String] {
+        // After the operator's own pause, removing `paused` from the estate file must not resume the service.
+        let overridesFile = service.isPausedByFile && (self == .pause || self == .resume)
+        let removal: [String] = overridesFile ? ["--label-rm", Labels.pausedByFile] : []
+        return try holdOptions(for: service) + removal
     }
 
     private func holdOptions(for service: Service) throws -> [String] {
@@ -160,6 +169,8 @@ package enum ServiceChange: Sendable, Equatable {
         case .release:
             remainingHold(of: service)?.next.map { "\(name) stays stopped until `\($0.command)` has finished" }
                 ?? "\(name) stays paused until `trivet service resume \(name)`"
+        case .resume where service.isPausedByFile:
+            "\(name) is running until the next apply; remove `paused` from its stack to keep it running"
         case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) is running again"
         case .scale(let count):
             "\(name) has \(count) tasks until the next apply; set `deploy.replicas` in its Compose file to keep them"

@@ -86,7 +86,7 @@ extension Docker.Client {
         throw Docker.Failure.refused(status: 500, operation: "POST \(path)", message: words)
     }
 
-    private static func headers(_ login: Docker.Login?) throws -> [(String, String)] {
+    static func headers(_ login: Docker.Login?) throws -> [(String, String)] {
         guard let login else { return [] }
         let text = try JSONEncoder().encode(login).base64EncodedString()
         return [("X-Registry-Auth", text.replacingBytes("+", with: "-").replacingBytes("/", with: "_"))]

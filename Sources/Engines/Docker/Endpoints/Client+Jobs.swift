@@ -61,8 +61,13 @@ extension Docker.Client {
         return service["Spec"]
     }
 
-    package func create(service spec: JSONValue) async throws {
-        _ = try await call(.post, "/services/create", body: Array(JSONEncoder().encode(spec)))
+    package func create(service spec: JSONValue, login: Docker.Login? = nil) async throws {
+        _ = try await call(
+            .post,
+            "/services/create",
+            headers: Self.headers(login),
+            body: Array(JSONEncoder().encode(spec))
+        )
     }
 
     /// Returns the contents of the Swarm configs that have the label, keyed by name.

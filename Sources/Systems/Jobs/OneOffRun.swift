@@ -1,0 +1,29 @@
+package import EngineTypes
+
+/// A request for a temporary container with the settings of a service. See docs/internals/swarm.md, "One-off
+/// containers".
+package struct OneOffRun: Codable, Sendable {
+    /// The prefix of the Swarm services that hold these containers.
+    package static let prefix = "trivet-run-"
+
+    package var id: String
+    /// The name of the service whose settings are copied.
+    package var service: String
+    /// The ID of the node to run on. If it is nil, the service's placement constraints apply.
+    package var node: String?
+    package var user: String?
+    /// The login for the image's registry. Swarm does not reveal the one that it stores for the service.
+    package var login: Docker.Login?
+
+    package init(id: String, service: String) {
+        self.id = id
+        self.service = service
+    }
+
+    package enum State: Codable, Sendable, Equatable {
+        case unscheduled(reason: String)
+        case starting(host: String)
+        case running(host: String, container: String)
+        case ended(reason: String)
+    }
+}
