@@ -45,6 +45,8 @@ nav:
           - guides/remove-images.md
           - guides/rename-stack.md
           - guides/migrate-server.md
+          - guides/discourse.md
+          - guides/reference-estate.md
       - Ingress:
           - guides/https.md
           - guides/cloudflare-tunnel.md

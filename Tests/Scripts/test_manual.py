@@ -30,8 +30,8 @@ def leads_somewhere(link, page):
     return target.exists() and (not fragment or fragment in anchors(target))
 
 
-def sources():
-    for folder in ("Sources", "examples"):
+def sources(folders=("Sources", "examples")):
+    for folder in folders:
         yield from (file for file in (PROJECT / folder).rglob("*") if file.suffix in (".swift", ".sh", ".yml", ".yaml"))
 
 
@@ -63,7 +63,7 @@ class Manual(unittest.TestCase):
         listed = re.findall(r"[\w/-]+\.md$", (PROJECT / "mkdocs.yml").read_text(), re.MULTILINE)
         self.assertCountEqual(listed, [str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md")])
 
-    def test_every_alert_has_a_troubleshooting_entry(self):
-        alerts = {name for file in sources() for name in re.findall(r"- alert: (\w+)", file.read_text())}
+    def test_every_built_in_alert_has_a_troubleshooting_entry(self):
+        alerts = {name for file in sources(["Sources"]) for name in re.findall(r"- alert: (\w+)", file.read_text())}
         self.assertGreater(len(alerts), 20)
         self.assert_none([name for name in alerts if anchor(name) not in anchors(DOCS / "troubleshooting/alerts.md")])

@@ -1,0 +1,2 @@
+<?php
+return new mysqli(getenv('DB_HOST'), 'site', getenv('DB_PASSWORD'), 'site');

@@ -1,0 +1,60 @@
+services:
+  web:
+    # The tag is a build number. With `latest`, any `trivet apply` could upgrade the forum.
+    image: registry.gitlab.com/weather/forum:1
+    environment:
+      MIGRATE_ON_BOOT: "1"
+      DISCOURSE_HOSTNAME: forum.weather.example
+      DISCOURSE_FORCE_HTTPS: "true"
+      DISCOURSE_DEVELOPER_EMAILS: ops@weather.example
+      DISCOURSE_SECRET_KEY_BASE: ${SECRET_KEY_BASE}
+      DISCOURSE_DB_HOST: db
+      DISCOURSE_DB_PASSWORD: ${DB_PASSWORD}
+      DISCOURSE_REDIS_HOST: redis
+      DISCOURSE_SMTP_ADDRESS: smtp.example.org
+      DISCOURSE_SMTP_PORT: "587"
+      DISCOURSE_SMTP_USER_NAME: forum@weather.example
+      DISCOURSE_SMTP_PASSWORD: ${SMTP_PASSWORD}
+      DISCOURSE_NOTIFICATION_EMAIL: forum@weather.example
+    volumes:
+      - shared:/shared
+      - ./real-ip.conf:/etc/nginx/conf.d/outlets/server/real-ip-header.conf:ro
+    shm_size: 512M
+    stop_grace_period: 1m
+    healthcheck:
+      # nginx listens long before Rails is ready, so the check requests a page from Rails.
+      test: [CMD, curl, -fsS, "http://127.0.0.1/srv/status"]
+      interval: 30s
+      retries: 5
+      # Swarm stops an unhealthy container, so this period must cover the longest migration.
+      start_period: 20m
+
+  db:
+    # Discourse needs the extension `vector`, which the plain `postgres` image lacks.
+    image: pgvector/pgvector:pg18-trixie
+    environment:
+      POSTGRES_USER: discourse
+      POSTGRES_PASSWORD: ${DB_PASSWORD}
+    # Since version 18, the image keeps its data in a subdirectory of this path.
+    volumes: ["db:/var/lib/postgresql"]
+    shm_size: 512M
+    stop_grace_period: 2m
+    healthcheck:
+      test: [CMD, pg_isready, -h, 127.0.0.1, -U, discourse]
+      interval: 10s
+      start_period: 10m
+
+  redis:
+    image: redis:7.4
+    # Redis holds the queue of background jobs, such as mail that is not sent yet.
+    command: [redis-server, --appendonly, "yes"]
+    volumes: ["redis:/data"]
+    healthcheck:
+      test: [CMD, redis-cli, -e, ping]
+      interval: 10s
+      start_period: 2m
+
+volumes:
+  shared:
+  db:
+  redis:
