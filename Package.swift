@@ -216,7 +216,7 @@ let package = Package(
             "Systems",
             [
                 "TestSupport", "AgentAPI", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate",
-                "EngineTypes", "Timeouts",
+                "EngineTypes", "Escaping", "Timeouts",
             ],
             exclude: ["Golden"]
         ),

@@ -52,8 +52,8 @@ extension EndToEnd.Alerts {
         let rule = "groups:\n- name: site\n  rules:\n  - alert: QueueLong\n    labels: { severity: page }\n    expr: "
         try lab.write("queue.yml", rule + "sum(queue_length > 5\n")
         try await lab.trivet("check").expect(2).says("queue.yml:6:", "is missing a `)`")
-        try lab.write("queue.yml", rule + "rat(queue_length[5m]) > 5\n")
-        try await lab.trivet("apply", "--yes").expect(2).says("queue.yml:6:", "unknown function")
+        try lab.write("queue.yml", rule + "queue_length{job=~'('} > 5\n")
+        try await lab.trivet("apply", "--yes").expect(2).says("queue.yml:6:", "error parsing regexp")
         try await lab.on("kestrel", "test ! -e /etc/trivet/monitoring/custom-rules.yml").expect(0)
         try lab.write("queue.yml", rule + "queue_length > 5\n")
         try await lab.trivet("apply", "--yes").expect(0)

@@ -18,7 +18,7 @@ struct CustomRulesTests {
         return EstateCheck.check(estateText: text, file: "trivet.yaml", files: files, secretNames: nil)
     }
 
-    private static func run(_ command: Command) async throws -> CommandResult {
+    static func run(_ command: Command) async throws -> CommandResult {
         let tools = ProcessInfo.processInfo.environment["TRIVET_TOOLS"] ?? "\(Project.root)/.build/tools/usr/bin"
         var command = command
         command.environment["PATH"] = "\(tools):/usr/bin:/bin"
@@ -77,8 +77,9 @@ struct CustomRulesTests {
     }
 
     @Test func `a rule that only promtool rejects is reported with its line, and is never loaded`() async throws {
-        let rule = "alert: A,\n      expr: rat(x) }\n  - { alert: B, expr: x, annotations: { summary: '{{ $x }}' }"
-        let spec = try #require(Self.check(rule, watches: "{ name: a, metric: rate(x) }").estate?.monitoring)
+        let query = "'x{a=~`(`}'"
+        let rule = "alert: A,\n      expr: \(query) }\n  - { alert: B, expr: x, annotations: { summary: '{{ $x }}' }"
+        let spec = try #require(Self.check(rule, watches: "{ name: a, metric: \(query) }").estate?.monitoring)
         let verdict = try await Self.run(RuleCheck.command(for: spec.ruleGroups))
         let failures = RuleCheck.explain(verdict.errors, about: spec.ruleGroups)
         let expected = [

@@ -128,21 +128,10 @@ enum RuleFileReader {
         for key in keys {
             all[key] = mapping[key]?.text(
                 "a duration such as `\(key): 5m` or `\(key): 1h30m`",
-                where: isDuration,
+                where: PromQL.isDuration,
                 { "`\($0)` is not a valid duration" }
             )
         }
         return all
-    }
-
-    /// Whether Prometheus accepts a duration. Its units must be in descending order.
-    private static func isDuration(_ text: String) -> Bool {
-        var units: ArraySlice<String> = ["y", "w", "d", "h", "m", "s", "ms"]
-        for unit in text.splitBytes(atAnyOf: "0123456789") {
-            guard let index = units.firstIndex(of: unit) else { return false }
-            units = units.suffix(from: index + 1)
-        }
-        guard let first = text.utf8.first, let last = text.utf8.last else { return false }
-        return text == "0" || (Names.isDigit(first) && !Names.isDigit(last))
     }
 }
