@@ -1,8 +1,11 @@
 package import Systems
 
 package enum BackupsAPI {
-    package static let host = AgentRoute<NoContent, HostBackups>(.get, "/v1/backups")
+    /// The query parameter by which a client says that it can decode `dump/…` items.
+    package static let withDumps = "dumps"
+    package static let host = AgentRoute<NoContent, HostBackups>(.get, "/v1/backups").query(withDumps, true)
     package static let estate = AgentRoute<NoContent, EstateBackups>(.get, "/v1/estate/backups")
+        .query(withDumps, true)
     package static let start = AgentRoute<BackupJob, BackupReply>(.post, "/v1/backups/start", bodyLimit: 1 << 16)
     /// Requests immediate backups of the given items.
     package static let request = AgentRoute<[BackupItem], [HostBackups.BackupRequest]>(

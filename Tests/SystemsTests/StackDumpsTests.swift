@@ -26,6 +26,25 @@ import Testing
         #expect(!StackDumps.hasServer(among: ["PID   COMMAND", "17    mysqldump"]))
     }
 
+    @Test func `older versions receive everything except dumps`() throws {
+        func report(_ items: [BackupItem]) throws -> EstateBackups {
+            var host = HostBackups(host: "a", offers: items)
+            for item in items {
+                let job = String(decoding: try JSONEncoder().encode(BackupJob.save(item)), as: UTF8.self)
+                let record = try #require(BackupRecord(log: "JOB 1 \(job)", host: "a", isAlive: true))
+                host.records.append(record)
+                host.wishes.append(HostBackups.BackupRequest(item: item, since: record.began))
+            }
+            return EstateBackups(hosts: [host], settings: settings)
+        }
+        let old = try report([BackupItem(.volume, "wiki_db")])
+        let new = try report([BackupItem(.dump, "wiki_db"), BackupItem(.volume, "wiki_db")])
+        let batches = HostBackups.BackupRequest.batches(new.hosts[0].wishes)
+        #expect(new.withoutDumps == old)
+        #expect(batches.count == 2)
+        #expect(batches.first == old.hosts[0].wishes)
+    }
+
     @Test func `a resumed database has two hours before its dump is late`() {
         let item = BackupItem(.dump, "wiki_db")
         let now = Date(timeIntervalSince1970: 1_000_000)

@@ -73,8 +73,14 @@ struct BackupsPart: AgentPart {
         let keeper = keeper
         let runner = runner
         let peers = peers
-        router.serve(BackupsAPI.host) { _ in await keeper.own() }
-        router.serve(BackupsAPI.estate) { _ in await keeper.estate() }
+        router.serve(BackupsAPI.host) { call in
+            let report = await keeper.own()
+            return call.query(BackupsAPI.withDumps[...]) == nil ? report.withoutDumps : report
+        }
+        router.serve(BackupsAPI.estate) { call in
+            let report = await keeper.estate()
+            return call.query(BackupsAPI.withDumps[...]) == nil ? report.withoutDumps : report
+        }
         router.serve(BackupsAPI.start) { call in
             do {
                 let job = try await call.body()
@@ -98,7 +104,7 @@ struct BackupsPart: AgentPart {
             let items = try await call.body()
             let now = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.down))
             let wishes = items.map { HostBackups.BackupRequest(item: $0, since: now) }
-            await peers.tell(BackupsAPI.shareRequests, wishes)
+            for batch in HostBackups.BackupRequest.batches(wishes) { await peers.tell(BackupsAPI.shareRequests, batch) }
             await keeper.wish(wishes)
             return wishes
         }
