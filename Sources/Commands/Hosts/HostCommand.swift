@@ -36,7 +36,7 @@ struct HostCommand: AsyncParsableCommand {
             let script =
                 command.isEmpty
                 ? "exec \"${SHELL:-sh}\" -l" : "exec " + command.map(Quote.shell).joined(separator: " ")
-            let interactive = Terminal.isInteractive
+            let interactive = Terminal.isForwarded
             try ProcessReplacement.become(workspace.connector.command(for: host, script: script, terminal: interactive))
         }
     }

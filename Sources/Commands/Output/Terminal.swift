@@ -5,6 +5,9 @@ import Planning
 enum Terminal {
     static let isTerminal = isatty(2) == 1
     static let isInteractive = isatty(0) == 1 && isTerminal
+    /// Whether a remote program gets a terminal. That would corrupt redirected output, such as a dump, by changing its
+    /// line endings and mixing in standard error.
+    static let isForwarded = isInteractive && StandardOutput.isTerminal
 
     static func say(_ text: String) { write((isTerminal ? sanitized(text) : text) + "\n") }
 

@@ -1,9 +1,7 @@
 import Agent
-import AgentAPI
 import ArgumentParser
 import Hosts
 import Planning
-import Systems
 
 /// The process that Trivet starts on a host over SSH to handle its requests.
 struct HostSessionCommand: AsyncParsableCommand {
@@ -24,8 +22,9 @@ private struct AgentBridge: AgentGateway {
         guard HostFile.exists("/etc/trivet/agent.json") else {
             throw Failure(.refused, "the host has not been set up yet", next: "run `trivet plan`, then `trivet apply`")
         }
-        let isSlow = request.path == RegistryAPI.remove.path
-        let client = isSlow ? AgentClient(deadline: .seconds(RegistryAPI.removalTimeout)) : AgentClient()
+        // Wait longer than the caller, which treats its own timeout as a lost response instead of a refusal.
+        let seconds: Double = max(10, (request.timeout ?? 0) + 1)
+        let client = AgentClient(deadline: .seconds(seconds))
         do {
             guard request.method == "GET" else {
                 let answer = try await client.post(request.path, body: Array((request.body ?? "").utf8))

@@ -40,7 +40,7 @@ struct ExecCommand: AsyncParsableCommand {
             throw Failure(.failed, "the container's host is not in the estate file", host: container.host)
         }
         program.container = container.id
-        let isInteractive = Terminal.isInteractive
+        let isInteractive = Terminal.isForwarded
         let script = program.command(isInteractive: isInteractive).description
         try ProcessReplacement.become(
             workspace.connector.command(for: host, script: "exec \(script)", terminal: isInteractive)

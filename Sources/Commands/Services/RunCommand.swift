@@ -1,5 +1,4 @@
 import ArgumentParser
-import Glibc
 import Operations
 
 struct RunCommand: AsyncParsableCommand {
@@ -24,8 +23,7 @@ struct RunCommand: AsyncParsableCommand {
     @OptionGroup var options: ProgramOptions
 
     func run() async throws {
-        // A terminal would change the line endings of redirected output, such as a dump.
-        let isInteractive = Terminal.isInteractive && isatty(STDOUT_FILENO) == 1
+        let isInteractive = Terminal.isForwarded
         let container = try OneOffContainer(estate.context(), program: options.program(), isInteractive: isInteractive)
         let status = try await container.run(like: name)
         guard status == 0 else { throw SilentExit(status: status) }

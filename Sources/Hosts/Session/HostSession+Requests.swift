@@ -55,6 +55,8 @@ extension HostSession {
 
     /// Sends a request to the host's agent and returns the whole response body.
     package func agent(_ request: AgentRequest, within seconds: Double = 20) async throws -> String {
+        var request = request
+        request.timeout = seconds
         let text = ResponseBuffer()
         _ = try await ask(.agent(request), within: seconds, chunk: { await text.add($0) })
         return await text.text

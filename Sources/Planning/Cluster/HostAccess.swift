@@ -37,6 +37,8 @@ package struct AgentRequest: Codable, Sendable, Equatable {
     /// The path and query, such as `/v1/logs?service=site_web`.
     package var path: String
     package var body: String?
+    /// How long the caller waits for the response, in seconds. The session sets it, except for a stream.
+    package var timeout: Double?
 
     package init(_ method: String, _ path: String, body: String? = nil, to receiver: Receiver = .agent) {
         self.receiver = receiver
