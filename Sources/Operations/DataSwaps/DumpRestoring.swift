@@ -18,7 +18,6 @@ struct DumpRestoring: Workflow {
     }
 
     private var service: String { restore.item.service }
-    private var undoCommand: String { "trivet restore \(restore.previousDump) --replace" }
 
     /// The command that restores the same dump, even if newer ones have been made since.
     var command: String { "trivet restore \(restore.item) --at \(restore.snapshot.time.ISO8601Format()) --replace" }
@@ -43,13 +42,14 @@ struct DumpRestoring: Workflow {
         let record = try await BackupClient(context).follow([host]) { follower, _ in
             try await follower.perform(.restore(restore), on: host)
         }
+        for warning in record.warnings ?? [] { say("  ! \(warning)") }
         if let problem = record.problem {
             let isUnchanged = [BackupCommands.Status.unchanged, BackupCommands.Status.away].contains(record.status ?? 0)
-            var failures = [failure(problem, on: host, isUnchanged: isUnchanged)]
+            var failures = [failure(problem, on: host, isUnchanged: isUnchanged && !isRetry, isRetry: isRetry)]
             if isUnchanged, !isRetry { failures += await hold.release() }
             throw Failures(all: failures)
         }
-        let outcome = "\(restore.item) is restored; to undo this, run `\(undoCommand)`"
+        let outcome = "\(restore.item) is restored; to undo this, \(undoAdvice(isRetry: isRetry))"
         let failures = await hold.release()
         guard failures.isEmpty else {
             say(outcome)
@@ -58,9 +58,15 @@ struct DumpRestoring: Workflow {
         return outcome
     }
 
-    private func failure(_ problem: String, on host: String, isUnchanged: Bool) -> Failure {
+    /// A repeated restore has backed up half-loaded data, so its own backup is not the one to return to.
+    private func undoAdvice(isRetry: Bool) -> String {
+        guard isRetry else { return "run `trivet restore \(restore.previousDump) --replace`" }
+        return "restore the first attempt's `dump/\(service)@before-…` from `trivet backup list`"
+    }
+
+    private func failure(_ problem: String, on host: String, isUnchanged: Bool, isRetry: Bool) -> Failure {
         let state = isUnchanged ? "nothing was changed" : "its data may be incomplete, so its stack stays stopped"
-        let alternative = isUnchanged ? "" : ", or return to the previous data with `\(undoCommand)`"
+        let alternative = isUnchanged ? "" : ". To return to the previous data, \(undoAdvice(isRetry: isRetry))"
         return Failure(
             .refused,
             "\(service) was not restored; \(state)",

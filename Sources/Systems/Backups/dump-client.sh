@@ -31,7 +31,8 @@ mariadb_sql() { mariadb_connect "$client" --batch --raw --skip-column-names "$@"
 mariadb_try() {
     user=$1
     export MYSQL_PWD="$2"
-    mariadb_sql -e 'DO 0' < /dev/null
+    # The server may accept the login as its anonymous user, who cannot see the application's databases.
+    account=$(mariadb_sql -e 'SELECT CURRENT_USER()' < /dev/null) && [ -n "${account%@*}" ]
 }
 
 # Logs in as root if possible. With a random root password, only the application's user is known.
@@ -53,7 +54,7 @@ mariadb_dump() {
     done << END
 $names
 END
-    [ $# != 0 ] || return 0
+    [ $# != 0 ] || { echo "warning: the dump is empty, because $user sees no database" >&2; return 0; }
     program=$(command -v mariadb-dump || echo mysqldump)
     set -- --databases -- "$@"
     # MySQL refuses to load a dump that sets the transaction IDs of the same server.

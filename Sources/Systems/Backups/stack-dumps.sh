@@ -5,6 +5,9 @@
 
 # This matches BackupCommands.Status.unchanged.
 unchanged=98
+# The file $loading.CONTAINER exists from the start of a load until a load succeeds. It names the backup of the original
+# data. It is tied to the container, because restoring the volume instead also repairs the data.
+loading=/run/trivet-loading
 
 # in_container ACTION [OPTIONS…]: runs an action of dump-client.sh. A container's error output is limited in size.
 in_container() {
@@ -30,6 +33,10 @@ await_server() {
 # save_stack_dump ESTATE TAG FILE
 save_stack_dump() {
     await_server || exit
+    if [ -e "$loading.$container" ]; then
+        echo "a restore of $SERVICE did not finish, so its data may be incomplete: repeat the restore, or restart the service to accept the data" >&2
+        exit 1
+    fi
     save_dump "$@" in_container dump
 }
 
@@ -58,7 +65,13 @@ restore_stack_dump() {
     [ "$dumped_engine" = "$engine" ] || { echo "the dump is for $dumped_engine, but $SERVICE runs $engine" >&2; exit $unchanged; }
     [ "$tables" != 0 ] || { echo 'the dump has no tables; choose an earlier one with --at' >&2; exit $unchanged; }
     (save_dump "${@:3}" in_container dump > /dev/null) || { echo 'the current data could not be backed up' >&2; exit $unchanged; }
+    if [ -e "$loading.$container" ]; then
+        echo "warning: an earlier restore did not finish; the data from before it is in $(< "$loading.$container")" >&2
+    else
+        echo "$4" > "$loading.$container" || exit $unchanged
+    fi
     # A client also succeeds if its input ends early, so the server must respond to a final query.
     last=$({ "$restic" dump "$1" "/$2" && echo "SELECT 'loaded';"; } | in_container load --interactive | tail -c 7) || exit 1
     [ "$last" = loaded ] || { echo 'the client stopped before the end of the dump' >&2; exit 1; }
+    rm -f "$loading.$container"
 }
