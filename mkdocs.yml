@@ -36,6 +36,7 @@ nav:
       - Applications:
           - guides/deploy.md
           - guides/secrets.md
+          - guides/added-passwords.md
           - guides/volumes.md
           - guides/databases.md
           - guides/jobs.md

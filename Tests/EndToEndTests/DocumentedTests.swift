@@ -10,7 +10,12 @@ extension EndToEnd.Documented {
         let lab = try await Labs.shared.weather()
         try await lab.becomesWell(within: .seconds(60))
         try await lab.restoring {
-            try lab.write("../tried.yaml", "services: { app: { image: '\(TestLab.images)/weather/almanac:${TAG}' } }\n")
+            let compose = """
+                services:
+                  app: { image: '\(TestLab.images)/weather/almanac:${TAG}' }
+                  db: { image: mariadb, environment: [MYSQL_DATABASE=tried, MYSQL_USER=tried, MYSQL_PASSWORD=example] }
+                """
+            try lab.write("../tried.yaml", compose)
             try await runExamples(on: lab)
             #expect(try lab.read("trivet.yaml").contains("tried"))
         }

@@ -45,7 +45,7 @@ package struct CommandExample: Sendable {
                 "authority show", "console --port 9750 --users", "console --add tried --read-only",
                 "console --remove tried", "alerts silence kestrel --for 2m --reason tried", "alerts unsilence kestrel",
                 "update list --check --format json", "update hook", "host shell kestrel -- true",
-                "add LAB/tried.yaml --name tried --route tried.example=app:80 --set TAG=1 --yes --format json",
+                "add LAB/tried.yaml --name tried --route tried.example=app:80 --set TAG=1 --passwords replace --estate-database --yes --format json",
             ]
         ),
         Self(

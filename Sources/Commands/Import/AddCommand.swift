@@ -19,6 +19,7 @@ struct AddCommand: AsyncParsableCommand {
 
             EXAMPLES
               trivet add ~/wiki
+              trivet add ~/blog --estate-database --passwords replace
               trivet add gitea.yaml --route git.example.org --set TZ=UTC --yes
               trivet add ~/wiki/docker/compose.yaml --allow-path ~/wiki/config
               trivet add https://github.com/getumbrel/umbrel-apps/tree/master/gitea
@@ -42,10 +43,15 @@ struct AddCommand: AsyncParsableCommand {
         help: ArgumentHelp("Let the stack read this file or directory outside its own directory.", valueName: "path"),
         completion: .file()
     ) var allowedPaths: [String] = []
+    @Option(help: "Keep or replace the passwords in the files. By default, they stay if data comes along.")
+    var passwords: PasswordChoice?
+    @Flag(help: "Use the estate's database instead of the stack's MariaDB or MySQL service.") var estateDatabase = false
     @Flag(name: .shortAndLong, help: "Skip all prompts. Unset variables stay empty, and privileges are granted.")
     var yes =
         false
     @Option(help: "Choose the output format.") var format = OutputFormat.text
+
+    enum PasswordChoice: String, CaseIterable, ExpressibleByArgument { case keep, replace }
 
     struct Report: Codable {
         var stack: String
@@ -53,6 +59,7 @@ struct AddCommand: AsyncParsableCommand {
         var secrets: [String]
         var routes: [Route]
         var notes: [String]
+        var decisions: [String]
         var privileges: [AddedStack.Grant]
     }
 
@@ -68,7 +75,8 @@ struct AddCommand: AsyncParsableCommand {
             values: values,
             allowedPaths: allowedPaths
         )
-        let added = try await adder.add(source, asking: Self.ask)
+        let choices = AdditionChoices(keepsPasswords: passwords.map { $0 == .keep }, usesEstateDatabase: estateDatabase)
+        let added = try await adder.add(source, choices: choices, asking: Self.ask)
         let files = (added.layout.files.keys + added.layout.directories.keys.map { "\($0)/" }).sorted()
         let report = Report(
             stack: added.spec.name,
@@ -76,6 +84,7 @@ struct AddCommand: AsyncParsableCommand {
             secrets: added.secrets.keys.sorted(),
             routes: added.spec.routes,
             notes: added.remarks,
+            decisions: added.decisions,
             privileges: added.grants
         )
         if format == .json { try Listing.json(report) } else { printReport(report, added.spec, adder.workspace) }
@@ -93,6 +102,8 @@ struct AddCommand: AsyncParsableCommand {
         print("added to \(workspace.file):\n" + EstateText.lines(of: spec).map { "  \($0)" }.joined(separator: "\n"))
         for note in report.notes { Terminal.say("note: \(note)") }
         workspace.reportIngressWarnings()
+        if !report.decisions.isEmpty { Terminal.say("Left to decide:") }
+        for decision in report.decisions { Terminal.say("  - \(decision)") }
         Terminal.say(
             "next: `trivet apply`"
                 + (report.secrets.isEmpty ? "" : "; then `trivet exec \(spec.name)_SERVICE -- env` shows its passwords")

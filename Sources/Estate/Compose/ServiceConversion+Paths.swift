@@ -26,6 +26,7 @@ extension ServiceConversion {
         let name = stack.name(of: path)
         guard parts.directories[name] != path else { return name }
         guard parts.volumes.rendered[name] == nil else {
+            parts.contestedVolumes.insert(name)
             cursor.fault(
                 "`\(source)` would become the volume `\(name)`, but that name is already in use",
                 "rename the directory"

@@ -112,6 +112,10 @@ package final class ServiceConversion {
             guard let build else { return entry.name.fault("the service has no image", "add `image: name:tag`") }
             return build.name.fault("Swarm cannot build images", remedy(for: build.value))
         }
+        if let build, isImageOnlyLocal {
+            let problem = "Swarm cannot build images, and `pull_policy` says that `\(image)` is in no registry"
+            return build.name.fault(problem, remedy(for: build.value))
+        }
         if let build {
             let next = command(for: build.value).map { "; `\($0)` builds and pushes a new one" } ?? ""
             build.name.note("ignored: the image `\(image)` is pulled from its registry\(next)")

@@ -142,5 +142,7 @@ package final class StackParts {
     var secrets: [String: YAMLValue] = [:]
     /// The bind-mounted directories that were converted to volumes, keyed by volume name.
     package var directories: [String: String] = [:]
+    /// The volume names that a mounted directory needs, but that are already taken.
+    package var contestedVolumes: Set<String> = []
     var remarks: Set<String> = []
 }

@@ -12,7 +12,8 @@ package final class StackFiles {
     private let source: FileSource
     private let spec: StackSpec
     private let faults: FaultList
-    private var named: Set<String> = []
+    /// The paths of all files and directories that the stack refers to.
+    package private(set) var named: Set<String> = []
 
     init(_ source: FileSource, of spec: StackSpec, faults: FaultList) {
         self.source = source

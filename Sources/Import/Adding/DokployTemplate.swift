@@ -55,6 +55,7 @@ struct DokployTemplate {
         case "base64": return VariableValue(text: Passwords.base64(bytes: length ?? 32), isSecret: true)
         case "hash": return VariableValue(text: Passwords.hex(length ?? 8), isSecret: true)
         case "jwt":
+            if words.count == 1 { return VariableValue(text: Passwords.hex(64), isSecret: true) }
             if length == nil { unknown.append(call) }
             return length.map { VariableValue(text: Passwords.hex(max(1, min($0, 512)) * 2), isSecret: true) }
         default: return nil

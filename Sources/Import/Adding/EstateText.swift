@@ -7,6 +7,14 @@ package enum EstateText {
         adding(value(of: spec), at: ["stacks", spec.name], to: text)
     }
 
+    /// Returns the estate file with a database added, or nil if the file's layout does not allow the insertion.
+    package static func adding(database: Database, to text: String) -> String? {
+        var entry = YAMLValue.mapping([])
+        if database.owner.name != database.name { entry["user"] = .text(database.owner.name) }
+        entry["password"] = .secret(named: database.owner.password.name)
+        return adding(entry, at: ["database", "databases", database.name], to: text)
+    }
+
     /// Returns the estate file with a value inserted at a key path, or nil if the key already exists or cannot be
     /// inserted.
     package static func adding(_ value: YAMLValue, at path: [String], to text: String) -> String? {

@@ -109,10 +109,7 @@ extension StackAddition {
             // For a variable outside Coolify's `SERVICE_…` convention, use the text in `${NAME:?text}`, which Coolify
             // treats as a suggested value.
             guard words.count > 2, words[0] == "SERVICE" else {
-                return message.flatMap {
-                    $0.isEmpty || $0.contains(" ")
-                        ? nil : VariableValue(text: $0, isSecret: Passwords.isSecret(variable))
-                }
+                return suggestedValue(message ?? "")
             }
             let length = Int(words[2]) ?? 32
             switch words[1] {

@@ -13,6 +13,15 @@ extension StackAddition {
         }
     }
 
+    /// Removes the unused volumes whose names are needed for mounted directories.
+    func dropObstructingVolumes(_ converted: Converted) {
+        guard let parts = converted.services.first?.parts else { return }
+        let used = Set(converted.services.flatMap(\.mounts).compactMap { $0["source"]?.text })
+        for name in parts.contestedVolumes.subtracting(used).sorted() {
+            changes.set(["volumes", name], to: .tagged(.reset, .null))
+        }
+    }
+
     func adjust(_ services: [ServiceConversion]) {
         let variables = services.flatMap { $0.output["environment"]?.entries ?? [] }.map(\.key)
         let allowsEmpty = variables.contains { name in name.contains("ALLOW_EMPTY") || name.hasSuffix("AUTH_METHOD") }

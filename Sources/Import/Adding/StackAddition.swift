@@ -17,6 +17,7 @@ package final class StackAddition {
         var routes: [String]
         /// Prompts the operator. Returns an empty string if there is no input.
         var ask: (Question) -> String
+        var choices = AdditionChoices()
 
         package init(
             values: [String: String] = [:],
@@ -27,6 +28,12 @@ package final class StackAddition {
             self.routes = routes
             self.ask = ask
         }
+
+        package func choosing(_ choices: AdditionChoices) -> Answers {
+            var answers = self
+            answers.choices = choices
+            return answers
+        }
     }
 
     package internal(set) var spec: StackSpec
@@ -36,18 +43,25 @@ package final class StackAddition {
     package internal(set) var written: [String: String] = [:]
     /// The notes to show to the operator.
     package internal(set) var remarks: [String] = []
+    /// The matters that the operator must still settle, as complete sentences.
+    package internal(set) var decisions: [String] = []
+    /// The database to declare in the estate file, if it replaces a service of the stack.
+    package internal(set) var database: Database?
     /// The paths of the imported files that were parsed as Compose or env files.
     package private(set) var parsedFiles: Set<String> = []
     /// The stack's service and image names, which must not be mistaken for secrets.
     package private(set) var publicNames: [String] = []
     /// The values from the application's example env file. They are public, and so are not real secrets.
-    package private(set) var exampleValues: Set<String> = []
+    package internal(set) var exampleValues: Set<String> = []
     /// The errors that prevent the stack from being added.
     package private(set) var faults: [Fault] = []
 
     let estate: Estate
     let source: FileSource
     var answers: Answers
+    var replacements = PasswordReplacements()
+    /// The variables that were left empty, by the file and line that use them.
+    var emptyVariables: [String: [String]] = [:]
     /// Collects errors and enforces size limits for template files such as `template.toml`.
     lazy var catalogueFaults = FaultList(file: spec.compose)
     /// The latest conversion of the Compose file to Swarm format. If the files exceed a size limit, this result is
@@ -80,9 +94,11 @@ package final class StackAddition {
             if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services) }
             declareVolumes(convert().services)
             adjust(convert().services)
+            offerEstateDatabase(convert().services)
+            reportCredentials(convert().services)
         }
         convention = { _, _ in nil }
-        let last = convert().conversion.allFaults
+        let last = convert().conversion.allFaults.map { namingEmptyVariables(in: $0) }
         faults = catalogueFaults.budget.isExhausted ? catalogueFaults.faults.suffix(1) : faults.unique + last
     }
 
@@ -128,13 +144,13 @@ package final class StackAddition {
         spec.environment.append(EnvironmentValue(name: variable, value: .secret(SecretReference(name))))
     }
 
-    private struct Converted {
+    struct Converted {
         var conversion: StackConversion
         var services: [ServiceConversion]
     }
 
     /// Converts the stack with the variables, routes and overrides that have been collected so far.
-    private func convert() -> Converted {
+    func convert() -> Converted {
         if let last = lastConversion, last.faults.budget.isExhausted || catalogueFaults.budget.isExhausted {
             return Converted(conversion: last, services: [])
         }
@@ -163,36 +179,10 @@ package final class StackAddition {
     }
 
     private func findValues() {
-        var examples: [String: String] = [:]
-        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap(catalogueFile).first
-        EnvironmentFile.read(example ?? "", into: &examples, faults: catalogueFaults) { _ in nil }
-        exampleValues = Set(examples.values)
-        // Use the example file in place of a missing `.env`, but replace its publicly known passwords.
-        if example != nil, (try? source.read(resolvePath(".env"))) == nil, written[resolvePath(".env")] == nil {
-            for (variable, value) in examples {
-                set(
-                    variable,
-                    to: Passwords.canBeGenerated(variable) ? Passwords.make() : value,
-                    isSecret: Passwords.isSecret(variable)
-                )
-            }
-            addToEnvFile(Array(examples.keys))
-        }
-        var empty: [String] = []
-        for (variable, message) in convert().conversion.missing.sorted(by: { $0.key < $1.key }) {
-            let known =
-                convention(variable, message)
-                ?? (Passwords.canBeGenerated(variable) ? VariableValue(text: Passwords.make(), isSecret: true) : nil)
-            let isSecret = known?.isSecret ?? Passwords.isSecret(variable)
-            let hint = message.map { $0.isEmpty ? "required" : $0 } ?? "Enter leaves it empty"
-            let value = known?.text ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
-            if value.isEmpty, message != nil {
-                fault("the variable `\(variable)` is required", "add `--set \(variable)=…`")
-            }
-            if value.isEmpty { empty.append(variable) }
-            set(variable, to: value.isEmpty && message != nil ? "1" : value, isSecret: isSecret)
-        }
-        if !empty.isEmpty { remarks.append("variables left empty: \(empty.joined(separator: ", "))") }
+        supplyEnvironmentFiles()
+        supplyVariables()
+        dropObstructingVolumes(convert())
+        replacePublishedPasswords()
     }
 
     /// Adds `NAME=${NAME}` lines to `.env` for services that use `env_file`. The values stay in the estate file, where

@@ -67,6 +67,7 @@ final class AddSource: Sendable {
             state.withLock { _ = $0.directories.insert(path) }
             return true
         }
+        source.list = { path in try FileManager.default.contentsOfDirectory(atPath: "/" + path) }
         source.check = { [boundary] path in try boundary?.check(Paths.join("/", path)) }
         return source
     }
@@ -105,6 +106,11 @@ final class AddSource: Sendable {
     }
     var directories: [String] { state.withLock { $0.directories.sorted() } }
     var asked: [String] { state.withLock { Array($0.files.keys) + $0.directories + $0.toDownload } }
+
+    func origin(for workspace: Workspace) -> AdditionChoices.Origin {
+        guard server == nil else { return .download }
+        return Paths.isWithin("/" + path, HostFile.followed(workspace.directory)) ? .estate : .directory
+    }
 
     static func isOutside(_ path: String) -> Bool { !Paths.staysInside(path) }
 

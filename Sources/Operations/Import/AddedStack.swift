@@ -19,6 +19,9 @@ package struct AddedStack {
     package private(set) var layout: StackLayout
     package private(set) var secrets: [String: Secret]
     package private(set) var remarks: [String] = []
+    /// The matters that the operator must still settle.
+    package private(set) var decisions: [String] = []
+    private let database: Database?
     private let knownSecrets: KnownSecrets
     private var estateText = ""
     private let workspace: Workspace
@@ -28,6 +31,7 @@ package struct AddedStack {
         throws
     {
         spec = addition.spec
+        database = addition.database
         self.workspace = workspace
         if source.server != nil, let path = source.asked.filter(AddSource.isOutside).min() {
             throw Failure(
@@ -49,6 +53,7 @@ package struct AddedStack {
         spec.overrides = spec.overrides?.map(layout.placed)
         spec.reads = layout.reads
         remarks = addition.remarks.map(knownSecrets.redacted)
+        decisions = addition.decisions.unique.map(knownSecrets.redacted)
         extractSecrets(
             parsed: Set(addition.parsedFiles.map(layout.placed)),
             volumes: source.directories.map(layout.placed)
@@ -63,9 +68,21 @@ package struct AddedStack {
                 next: "put `stacks:` on a line of its own in that file"
             )
         }
-        estateText = text
+        estateText = try addingDatabase(to: text)
         let result = try check(known.merging(secrets) { old, _ in old }, source)
         grants = grants(in: result)
+    }
+
+    private func addingDatabase(to text: String) throws -> String {
+        guard let database else { return text }
+        guard let extended = EstateText.adding(database: database, to: text) else {
+            throw Failure(
+                .invalid,
+                "cannot find where to insert the database in \(workspace.file)",
+                next: "put `database:` on a line of its own in that file, with `engine:` below it"
+            )
+        }
+        return extended
     }
 
     private static func named(_ fault: Fault, at source: AddSource) -> Fault {
@@ -73,6 +90,15 @@ package struct AddedStack {
         let prefix = "\(source.server ?? "")/"
         if fault.file != "trivet.yaml" { fault.file = prefix + fault.file }
         fault.prefixMissingFile(with: prefix)
+        if source.server == nil, fault.path.hasByteSuffix(".build") {
+            // The paths of a local source are relative to the root directory.
+            for start in ["trivet image build ", " --file "] {
+                fault.remedy = fault.remedy.replacingBytes(start + "/", with: start).replacingBytes(
+                    start,
+                    with: start + "/"
+                )
+            }
+        }
         return fault
     }
 
@@ -96,11 +122,23 @@ package struct AddedStack {
         let directories: [String] = layout.directories.values.map { "/" + $0 }
         let files = try await DirectorySearch.files(in: directories, containing: [PrivateKeyText.marker])
         guard !files.isEmpty else { return }
-        let names = files.prefix(5).joined(separator: ", ").visible
-        let more = files.count > 5 ? " and \(files.count - 5) more" : ""
         remarks.append(
-            "private keys in mounted directories are copied unencrypted, so do not commit the copies of \(names)\(more)"
+            "private keys in mounted directories are copied unencrypted, so do not commit the copies of \(Self.summary(of: files))"
         )
+    }
+
+    /// Names the files in copied directories that may still use a replaced password.
+    mutating func reportInDirectories(replaced passwords: [String]) async throws {
+        let directories: [String] = layout.directories.values.map { "/" + $0 }
+        let files = try await DirectorySearch.files(in: directories, containing: passwords)
+        guard !files.isEmpty else { return }
+        decisions.append(
+            "Mounted directories are copied unchanged. Check whether these files use a replaced password: \(Self.summary(of: files))."
+        )
+    }
+
+    private static func summary(of files: [String]) -> String {
+        files.prefix(5).joined(separator: ", ").visible + (files.count > 5 ? " and \(files.count - 5) more" : "")
     }
 
     /// Throws if any file that is about to be written still contains the value of a secret.
@@ -152,7 +190,8 @@ package struct AddedStack {
     private func grants(in result: CheckResult) -> [Grant] {
         let services = result.stacks.first { $0.name == spec.name }?.services ?? []
         let own = result.secretUses.filter { $0.path.hasPrefix("stacks.\(spec.name).") }
-        let others = Set(result.secretUses.filter { !own.contains($0) }.map(\.name))
+        let ownDatabase = database.map { "database.databases.\($0.name).password" }
+        let others = Set(result.secretUses.filter { !own.contains($0) && $0.path != ownDatabase }.map(\.name))
         let shared = own.map(\.name).filter(others.contains).map { Privilege(.estateSecret, $0) }
         return services.flatMap { service in
             (service.privileges + shared).map { Grant(service: service.name, privilege: $0) }

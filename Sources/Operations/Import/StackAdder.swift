@@ -23,7 +23,11 @@ package struct StackAdder: Workflow {
         self.allowedPaths = allowedPaths
     }
 
-    package func add(_ source: String, asking ask: @escaping @Sendable (StackAddition.Question) -> String) async throws
+    package func add(
+        _ source: String,
+        choices: AdditionChoices,
+        asking ask: @escaping @Sendable (StackAddition.Question) -> String
+    ) async throws
         -> AddedStack
     {
         let estate = try workspace.estate()
@@ -34,15 +38,24 @@ package struct StackAdder: Workflow {
         let given = values.reduce(into: [String: String]()) {
             $0[String($1.prefix { $0 != "=" })] = String($1.drop { $0 != "=" }.dropFirst())
         }
+        var choices = choices
+        choices.origin = source.origin(for: workspace)
         func addition(asking: Bool) -> StackAddition {
             let answers = StackAddition.Answers(values: given, routes: routes) { asking ? ask($0) : "" }
-            return StackAddition(name: name, compose: compose, to: estate, from: source.files, answers: answers)
+            return StackAddition(
+                name: name,
+                compose: compose,
+                to: estate,
+                from: source.files,
+                answers: answers.choosing(choices)
+            )
         }
         try await source.download { _ = addition(asking: false) }
         let made = addition(asking: !dialogue.assumeYes && dialogue.isInteractive)
         var added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
         try confirm(added.grants)
         try await added.reportKeysInDirectories()
+        try await added.reportInDirectories(replaced: made.replacedPasswords)
         try await added.write()
         return added
     }

@@ -1,0 +1,20 @@
+/// The options of `trivet add` that concern passwords and databases.
+package struct AdditionChoices: Sendable {
+    package enum Origin: Sendable {
+        case download
+        case directory
+        /// A directory inside the estate. Its files are used in place, so there are no copies to change.
+        case estate
+    }
+
+    /// Whether the passwords in the files stay. If it is nil, they stay when the application brings data.
+    package var keepsPasswords: Bool?
+    /// Whether the estate's database replaces a bundled one without a question.
+    package var usesEstateDatabase: Bool
+    package var origin = Origin.directory
+
+    package init(keepsPasswords: Bool? = nil, usesEstateDatabase: Bool = false) {
+        self.keepsPasswords = keepsPasswords
+        self.usesEstateDatabase = usesEstateDatabase
+    }
+}
