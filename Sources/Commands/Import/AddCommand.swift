@@ -14,6 +14,9 @@ struct AddCommand: AsyncParsableCommand {
             It then adds the stack to the estate file. It understands the templates of Coolify, Dokploy and Umbrel. No
             host changes until you run `trivet apply`.
 
+            A route leads to the service that serves the pages, and its name goes into variables such as BASE_URL. If
+            that service is unclear, the command asks or lists the candidates. A proxy that only adds HTTPS is left out.
+
             It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as
             access to the Docker socket.
 
@@ -21,6 +24,7 @@ struct AddCommand: AsyncParsableCommand {
               trivet add ~/wiki
               trivet add ~/blog --estate-database --passwords replace
               trivet add gitea.yaml --route git.example.org --set TZ=UTC --yes
+              trivet add ~/social --route social.example.org=web:3000
               trivet add ~/wiki/docker/compose.yaml --allow-path ~/wiki/config
               trivet add https://github.com/getumbrel/umbrel-apps/tree/master/gitea
             """

@@ -33,11 +33,26 @@ extension ServiceConversion {
     }
 
     /// The first port, other than SSH's, that the service exposes or publishes.
-    package var likelyPort: Int? {
+    package var likelyPort: Int? { declaredTCPPorts.first { $0 != Self.sshPort } }
+
+    /// The container ports that the service exposes or publishes.
+    package var declaredTCPPorts: [Int] {
         let exposed = (cursor.node["expose"]?.items ?? []).compactMap {
             Names.port(String($0.text?.bytes(before: "/") ?? ""))
         }
-        return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).first { $0 != Self.sshPort }
+        return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).unique
+    }
+
+    /// The lower-case names by which a proxy's configuration may refer to the service.
+    package var ownHostNames: [String] {
+        let names: [String?] = [name, cursor.node["container_name"]?.text, cursor.node["hostname"]?.text]
+        return names.compactMap { $0?.lowercased() }
+    }
+
+    /// The contents of the service's configs and mounted files, with secrets redacted.
+    package var mountedConfigTexts: [String] {
+        let paths = Set(usedConfigs.map { "\(StackConversion.AttachmentKind.config.folder)/\($0)" })
+        return stack.attachments.filter { paths.contains($0.path) }.map(\.content.shown)
     }
 
     func noteForeignRoutes(_ mapping: MappingCursor) {

@@ -3,10 +3,6 @@ import Estate
 /// Detects the web services of a new stack and prompts for their host names.
 extension StackAddition {
     private static let defaultPort = 80
-    /// The well-known ports of FTP, mail, DNS, message brokers, databases and caches.
-    private static let nonHTTPPorts: Set = [
-        21, 25, 53, 110, 143, 465, 587, 993, 1883, 3306, 5432, 5672, 6379, 11211, 27017,
-    ]
 
     func takeGivenRoutes() {
         for route in answers.routes where route.contains("=") {
@@ -61,13 +57,13 @@ extension StackAddition {
         return "example.org"
     }
 
-    func findRoutes(_ services: [ServiceConversion]) {
+    func findRoutes(_ services: [ServiceConversion], upstreams: [ForeignRoute] = []) {
         let served = services.filter { !$0.usedNetworks.contains("host") }
-        var sites = served.flatMap(\.foreignRoutes).filter { site in
+        let sites = served.flatMap(\.foreignRoutes).filter { site in
             !spec.routes.contains { $0.service == site.service }
         }
-        if sites.isEmpty, spec.routes.isEmpty { sites = Self.guessSites(of: served, among: services) }
-        for site in sites { name(site) }
+        if sites.isEmpty, spec.routes.isEmpty { routeLikelySite(among: services, upstreams: upstreams) }
+        routeDeclaredSites(sites, among: services)
         for name in answers.routes {
             guard let first = spec.routes.first else {
                 remarks.append("no port is known for \(name): add `routes: { \(name): SERVICE:PORT }`")
@@ -75,17 +71,5 @@ extension StackAddition {
             }
             spec.routes.append(Route(hostName: name.lowercased(), service: first.service, port: first.port))
         }
-    }
-
-    private static func guessSites(of candidates: [ServiceConversion], among all: [ServiceConversion]) -> [ForeignRoute]
-    {
-        let sites = candidates.compactMap { service -> ForeignRoute? in
-            guard let port = service.likelyPort, !nonHTTPPorts.contains(port) else { return nil }
-            return ForeignRoute(service: service.name, port: port)
-        }
-        // When guessing which service is the web application, try dependencies of other services last, because they
-        // rarely are.
-        let needed = Set(all.flatMap(\.needs).map(\.service))
-        return sites.filter { !needed.contains($0.service) } + sites.filter { needed.contains($0.service) }
     }
 }

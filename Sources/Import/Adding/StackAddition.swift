@@ -90,8 +90,12 @@ package final class StackAddition {
         takeGivenRoutes()
         if let text = try? source.text(compose), let root = YAMLNode.read(text), !DiscourseLauncher.isDefinition(root) {
             let isOfCatalogue = readUmbrel(root) || readDokploy() || readCoolify(root, text)
+            if !isOfCatalogue { expectOwnAddress(in: text) }
             findValues()
-            if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services) }
+            let upstreams: [ForeignRoute] = isOfCatalogue ? [] : leaveOutProxies()
+            if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services, upstreams: upstreams) }
+            if !isOfCatalogue { setOwnAddress(in: text) }
+            warnAboutInstaller()
             declareVolumes(convert().services)
             adjust(convert().services)
             offerEstateDatabase(convert().services)
