@@ -19,6 +19,7 @@ package struct EnvironmentFile {
         faults: FaultList,
         variables: @escaping (String) -> String?
     ) {
+        faults.warn(about: faults.findInvisibleCharacters(in: text, isYAML: false))
         var file = EnvironmentFile(text, values, faults, variables)
         // Empty the caller's dictionary while the parser holds its contents, so that Swift does not copy them on write.
         values = [:]
@@ -162,6 +163,7 @@ extension EnvironmentFile {
         variables: (String) -> String?
     ) {
         guard faults.spend(text.utf8.count { $0 == UInt8(ascii: "\n") }, of: .values, at: nil) else { return }
+        faults.warn(about: faults.findInvisibleCharacters(in: text, isYAML: false))
         let lines = text.replacingBytes("\r\n", with: "\n").unicodeScalars.split(
             separator: "\n",
             omittingEmptySubsequences: false
@@ -275,5 +277,13 @@ extension FileText {
         var values: [String: String] = [:]
         EnvironmentFile.read(text, into: &values, faults: FaultList(file: "")) { _ in nil }
         return values
+    }
+}
+
+extension EnvironmentFile {
+    /// Describes the invisible characters of an env file that `trivet check` will not see, such as an example.
+    package static func invisibleCharacters(in text: String) -> [String] {
+        let found = FaultList(file: "").findInvisibleCharacters(in: text, isYAML: false)
+        return found.map { "\($0.name) on line \($0.position.line)" }
     }
 }

@@ -10,7 +10,7 @@ extension ServiceConversion {
     private static let shapes: [String: Shape] = [
         "labels": .labels, "replicas": .count, "update_config": update, "rollback_config": rollback,
         "mode": .oneOf(["replicated", "global", "replicated-job", "global-job"]),
-        "endpoint_mode": .oneOf(["vip", "dnsrr"]),
+        "endpoint_mode": .anyCaseOf(["vip", "dnsrr"]),
         "resources": .object([
             "limits": .object(["cpus": .numberText, "memory": .size, "pids": .count]),
             "reservations": .object([

@@ -204,7 +204,7 @@ extension Cursor {
     /// Whether the value is `false` or empty, so that its key has no effect.
     fileprivate var isEmptyOrFalse: Bool {
         switch node.content {
-        case .scalar(let text, _): text == "false" || text.isEmpty
+        case .scalar(let text, _): ["", "false", "no", "off", "n"].contains(text.lowercased())
         case .list(let items): items.isEmpty
         case .mapping(let entries): entries.isEmpty
         }

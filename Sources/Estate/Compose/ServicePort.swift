@@ -111,12 +111,12 @@ extension ServiceConversion {
             let target = mapping.require("target", "add `target: 80`")?.port("a port from 1 to 65535")
         else { return [] }
         mapping["host_ip"]?.warn(Self.everyAddress)
-        _ = mapping["mode"]?.choice(["host", "ingress"])
+        _ = mapping["mode"]?.choice(inAnyCase: ["host", "ingress"])
         let published =
             mapping["published"].map {
                 $0.text("a port")?.isEmpty == false ? $0.port("one port from 1 to 65535") ?? 0 : 0
             } ?? 0
-        let transport = mapping["protocol"]?.choice(["tcp", "udp", "sctp"]) ?? "tcp"
+        let transport = mapping["protocol"]?.choice(inAnyCase: ["tcp", "udp", "sctp"]) ?? "tcp"
         let isLocal = mapping["host_ip"]?.text("an address").map(Self.isLoopback) ?? false
         return [
             ServicePort(target: target, published: published, transport: transport, isLocal: isLocal, cursor: cursor)

@@ -15,6 +15,8 @@ indirect enum Shape: Sendable {
     /// A size such as `64M`, or a number of bytes.
     case size
     case oneOf([String])
+    /// A keyword that Docker accepts in any letter case.
+    case anyCaseOf([String])
     case list(Shape)
     /// A string or a list of strings.
     case words
@@ -64,6 +66,7 @@ extension Cursor {
                 YAMLValue.text
             )
         case .oneOf(let choices): return choice(choices).map(YAMLValue.text)
+        case .anyCaseOf(let choices): return choice(inAnyCase: choices).map(YAMLValue.text)
         case .list(let shape): return list("a list")?.compactMap { $0.value(shape) }.asList
         case .words: return isList ? value(.list(.text)) : value(.text)
         case .textsAsList: return isList ? value(.set) : value(.text).map { .list([$0]) }
@@ -98,6 +101,12 @@ extension Cursor {
     func choice(_ choices: [String]) -> String? {
         let all = choices.map { "`\($0)`" }.joined(separator: ", ")
         return text("one of \(all)", where: { choices.contains($0) }, { "`\($0)` is not a valid value" })
+    }
+
+    /// Parses a keyword that Docker accepts in any letter case, and returns it in lower case.
+    func choice(inAnyCase choices: [String]) -> String? {
+        if node.tag == nil, let word = node.text?.lowercased(), choices.contains(word) { return word }
+        return choice(choices)
     }
 
     /// Parses a mapping or a list of `key=value` items. A key without a value maps to nil.

@@ -4,6 +4,7 @@ package final class FaultList {
     private(set) var notes: [Note] = []
     private(set) var secretUses: [SecretUse] = []
     private(set) var positions: [String: Position] = [:]
+    var invisibleCharacters: [InvisibleCharacter] = []
     let file: String
     package let budget: ReadingBudget
 
@@ -41,7 +42,7 @@ package final class FaultList {
             column: position?.column,
             path: path,
             problem: problem,
-            remedy: remedy
+            remedy: namingInvisibleCharacter(remedy, at: position)
         )
         fault.missingFile = missingFile
         faults.append(fault)
@@ -77,7 +78,11 @@ package final class FaultList {
         secretUses.append(SecretUse(name: name, file: file, line: position.line, column: position.column, path: path))
     }
 
-    func add(_ other: FaultList) { faults += other.faults }
+    func add(_ other: FaultList) {
+        faults += other.faults
+        notes += other.notes
+        invisibleCharacters += other.invisibleCharacters
+    }
 
     func remember(_ position: Position, of path: String) { positions[path] = position }
 

@@ -8,6 +8,8 @@ struct YAMLText {
     private var anchors: [String: YAMLNode] = [:]
     /// The current nesting depth of lists and mappings.
     private var depth = 0
+    /// The line on which the latest node began.
+    private var lastLine = 1
 
     static func read(_ text: String, faults: FaultList) -> YAMLNode? {
         var anchors: [String: YAMLNode] = [:]
@@ -22,9 +24,27 @@ struct YAMLText {
         reader.anchors = anchors
         defer { anchors = reader.anchors }
         guard reader.isReadable() else { return nil }
-        do { return try reader.document() } catch {
-            faults.add(syntaxError: error, in: reader.text)
+        let invisible = faults.findInvisibleCharacters(in: text, isYAML: true)
+        do {
+            let root = try reader.document()
+            faults.warn(about: invisible)
+            return root
+        } catch {
+            reader.report(error, invisible: invisible)
             return nil
+        }
+    }
+
+    /// Records a syntax error, or the invisible characters if one of them is where the parser stopped. libyaml often
+    /// notices such a character only on a later line.
+    private func report(_ error: YAMLEvents.Failure, invisible: [InvisibleCharacter]) {
+        let isCause = invisible.contains { $0.position.line >= lastLine && $0.position.line <= error.position.line }
+        guard isCause else {
+            faults.warn(about: invisible)
+            return faults.add(syntaxError: error, in: text)
+        }
+        for character in invisible {
+            faults.add("this line has \(character.name)", character.remedy, at: character.position)
         }
     }
 
@@ -53,6 +73,7 @@ struct YAMLText {
     private mutating func node(_ event: YAMLEvents.Event, path: String) throws(YAMLEvents.Failure) -> YAMLNode? {
         var node = YAMLNode(content: .list([]), tag: own(event.tag), position: event.position)
         node.position.file = faults.file
+        lastLine = event.position.line
         // Count the tag's length towards the size limit, because a `%TAG` directive can expand a short tag to a long
         // one.
         guard faults.spend(YAMLNode.Size(bytes: event.tag?.utf8.count ?? 0), at: event.position),

@@ -62,6 +62,9 @@ extension StackAddition {
     /// If the example stands for the project's `.env`, its values become variables of the stack. The values in `kept`
     /// take precedence over those of the example.
     private func takeExample(_ text: String, isOfProject: Bool, keeping kept: [String: String] = [:]) -> String {
+        for character in EnvironmentFile.invisibleCharacters(in: text) {
+            decisions.append("The example env file has \(character). Check the values that came from that line.")
+        }
         let published = readExample(text) { _ in nil }
         exampleValues.formUnion(published.values)
         let references = readExample(text) { published[$0] == nil ? nil : VariableMark.text(for: $0) }
