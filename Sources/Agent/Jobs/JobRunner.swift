@@ -73,7 +73,7 @@ struct JobRunner: Sendable {
     /// Builds an unnamed spec for one task from a service's spec. It omits ports, aliases, labels and the health check,
     /// so that the task is never mistaken for the service.
     static func singleTask(like model: JSONValue, command: [String]?, on node: String?) -> JSONValue {
-        var task = model["TaskTemplate"]
+        var task = templateWithoutOwnNames(of: model)
         task["RestartPolicy"] = ["Condition": "none"]
         task["ContainerSpec"]["Labels"] = [:]
         task["ContainerSpec"]["Healthcheck"] = ["Test": ["NONE"]]

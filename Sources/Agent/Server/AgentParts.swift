@@ -34,6 +34,7 @@ struct AgentParts {
             FailoverPart(context, fence: fence),
             VolumeGroupsPart(context, fence: fence, volumes: volumes),
             packageUpdates,
+            ContainersPart(context),
             TunnelPart(context),
             monitoring,
             JobsPart(context, heartbeats: monitoring.heartbeats),

@@ -19,12 +19,18 @@ extension Docker {
                 case type = "Type"
                 case name = "Name"
                 case driver = "Driver"
+                case source = "Source"
+                case target = "Destination"
             }
             package var type: String?
             /// The volume's name, for a volume mount.
             package var name: String?
             /// The volume's driver, for a volume mount.
             package var driver: String?
+            /// The path on the host.
+            package var source: String?
+            /// The path in the container.
+            package var target: String?
         }
 
         enum CodingKeys: String, CodingKey {
@@ -52,6 +58,9 @@ extension Docker {
         package var labels: [String: String]?
         package var ports: [Port]?
         package var mounts: [Mount]?
+
+        /// The full name of the container's service, or an empty string if it has none.
+        package var swarmService: String { labels?["com.docker.swarm.service.name"] ?? "" }
     }
 
     /// The fields of `GET /containers/{id}/json` that Trivet uses.

@@ -6,11 +6,17 @@ extension ServiceConversion {
     package struct Dependency: Sendable {
         package var service: String
         package var mustComplete: Bool
+        package var mustBeHealthy: Bool
     }
 
     package var needs: [Dependency] {
-        (cursor.node["depends_on"].map(ComposeMerge.keyed)?.entries ?? []).map {
-            Dependency(service: $0.key, mustComplete: $0.value["condition"]?.text == "service_completed_successfully")
+        (cursor.node["depends_on"].map(ComposeMerge.keyed)?.entries ?? []).map { entry -> Dependency in
+            let condition: String? = entry.value["condition"]?.text
+            return Dependency(
+                service: entry.key,
+                mustComplete: condition == "service_completed_successfully",
+                mustBeHealthy: condition == "service_healthy"
+            )
         }
     }
 
@@ -67,7 +73,7 @@ extension StackConversion {
                 )
             } else if !service.isJob, !waiting.contains(service.name) {
                 cursor?.note(
-                    "ignored: Swarm starts all services at once, so the service must wait for its dependencies or retry"
+                    "only a deployment waits for dependencies to start; after a host failure, Swarm starts services in any order"
                 )
             }
         }

@@ -97,6 +97,8 @@ extension Stack {
         package var isJob = false
         /// The services that are listed in this service's `depends_on`.
         package var needs: [String] = []
+        /// The dependencies with `condition: service_healthy`, or nil if there are none.
+        package var healthyNeeds: [String]?
         /// The range of image tags that automatic updates may switch the service to.
         package var tags: TagRange?
         /// Whether every plan queries the registry for the digest that the image's tag points to. If false, the

@@ -6,10 +6,10 @@ extension StackConversion {
         let names = Set(services.map(\.name))
         let linked = Dictionary(grouping: services.flatMap(\.links), by: \.service)
         // Most container names are cosmetic. Add an alias only for those that a service uses as a host name.
-        let asked = services.reduce(into: Set<String>()) { $0.formUnion($1.namedHosts) }
+        let asked = services.reduce(into: containerNamesInFiles(of: services)) { $0.formUnion($1.namedHosts) }
         for service in services where !service.usedNetworks.contains("host") {
             var aliases = Set(linked[service.name, default: []].map(\.alias))
-            if let name = service.cursor.mappingValue("container_name")?.node.text, asked.contains(name) {
+            if let name = service.containerName, asked.contains(name) {
                 aliases.insert(name)
             }
             service.add(aliases: aliases.subtracting(names).sorted())
@@ -18,6 +18,8 @@ extension StackConversion {
 }
 
 extension ServiceConversion {
+    var containerName: String? { cursor.mappingValue("container_name")?.node.text }
+
     fileprivate var links: [(service: String, alias: String)] {
         (cursor.mappingValue("links")?.node.items ?? []).compactMap { item in
             let parts = (item.text ?? "").split(separator: ":").map(String.init)
@@ -25,9 +27,9 @@ extension ServiceConversion {
         }
     }
 
-    /// The host names that appear in the service's environment, command or entry point.
+    /// The host names that appear in the service's environment, command, entry point or health check.
     fileprivate var namedHosts: Set<String> {
-        var names: Set<String> = []
+        var names = checkedHosts
         for entry in output["environment"]?.entries ?? [] {
             names.formUnion(HostNames.found(in: entry.value.text ?? "", of: entry.key))
         }

@@ -32,8 +32,7 @@ extension StackConversion {
         converted.sort { $0.name < $1.name }
         checkSpecs(parts.volumes)
         shareReadOnlyDirectories(parts, converted)
-        findJobs(among: converted)
-        addAliases(to: converted)
+        preserveComposeBehaviour(of: converted)
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)
         checkTags(of: converted)
@@ -48,6 +47,15 @@ extension StackConversion {
         stack.remarks = parts.remarks.sorted()
         setPauses(of: &stack)
         return stack
+    }
+
+    private func preserveComposeBehaviour(of services: [ServiceConversion]) {
+        findJobs(among: services)
+        addAliases(to: services)
+        for service in services {
+            service.resolveOwnNames()
+            service.warnOfUnmountedData()
+        }
     }
 
     private func setPauses(of stack: inout Stack) {

@@ -14,6 +14,8 @@ package final class StackFiles {
     private let faults: FaultList
     /// The paths of all files and directories that the stack refers to.
     package private(set) var named: Set<String> = []
+    /// How many more bytes ``settingsFiles(in:)`` may read for this stack.
+    private var searchableBytes = 4 << 20
 
     init(_ source: FileSource, of spec: StackSpec, faults: FaultList) {
         self.source = source
@@ -55,6 +57,32 @@ package final class StackFiles {
         guard count(path), source.isDirectory(path) else { return false }
         try admit(path)
         return true
+    }
+
+    private static let settingsEndings: Set<String> = [
+        "Caddyfile", "cfg", "cnf", "conf", "env", "ini", "json", "properties", "template", "toml", "vcl", "xml", "yaml",
+        "yml",
+    ]
+
+    /// Reads the configuration files among the first 200 entries below a directory that ``isDirectory(_:)`` has
+    /// admitted. It skips unreadable files and links that lead out of the directory.
+    func settingsFiles(in directory: String) -> [String] {
+        let root = source.realPath(directory) ?? ""
+        var paths = [directory]
+        var texts: [String] = []
+        for index in 0..<200 where index < paths.count && searchableBytes > 0 {
+            let path = paths[index]
+            if let real = source.realPath(path), !Paths.isWithin(real, root) { continue }
+            let ending: String = Paths.name(of: path).splitBytes(at: ".").last ?? ""
+            if source.isDirectory(path) {
+                let names: [String] = (try? source.list(path)) ?? []
+                paths += names.sorted().prefix(200).map { Paths.join(path, $0) }
+            } else if Self.settingsEndings.contains(ending), let text = try? source.read(path) {
+                searchableBytes -= text.utf8.count
+                texts.append(text)
+            }
+        }
+        return texts
     }
 
     private func value(of variable: String, in path: String) throws -> String {

@@ -126,6 +126,8 @@ struct StackRendering {
         described.tags = stack.spec.updateRule.range(of: service.name)
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
+        let healthyNeeds = service.needs.filter(\.mustBeHealthy).map(\.service)
+        described.healthyNeeds = healthyNeeds.isEmpty ? nil : healthyNeeds
         described.constraints = constraints.map(stack.secrets.shown)
         let groupVolumes = service.placementConstraints.compactMap { Constraint($0)?.volume }
         described.groupVolumes = groupVolumes.isEmpty ? nil : groupVolumes

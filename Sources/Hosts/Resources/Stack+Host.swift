@@ -64,7 +64,7 @@ extension Stack: HostResource {
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
         try await freePorts(there, report: report)
         await report("deploying the stack \(name)")
-        if services.contains(where: \.isJob) {
+        if services.contains(where: \.isJob) || !absentDependencies(among: there).isEmpty {
             try await deployInRounds(document, over: there, images: change.images ?? [:], report: report)
         } else {
             try await deploy(document, ["--prune"], report: report)

@@ -2,8 +2,8 @@ import Engines
 import Estate
 import Planning
 
-/// Deploys a stack with jobs in several rounds. Each service is deployed only once, because a second deployment would
-/// overwrite its rollback target.
+/// Deploys a stack with jobs or a start order in several rounds. Each service is deployed only once, because a second
+/// deployment would overwrite its rollback target.
 extension Stack {
     func deployInRounds(
         _ document: StackDocument,
@@ -12,7 +12,20 @@ extension Stack {
         report: Reporter
     ) async throws {
         let docker = Docker.Client()
-        for round in rounds {
+        // Remove old services first, so that they free their ports and volumes, unless a job could stop the deployment.
+        let hasJobs = services.contains(where: \.isJob)
+        if !hasJobs { try await removeDeparted(among: running, docker) }
+        let absent = absentDependencies(among: running)
+        let tasks: [Docker.Task] = (try? await docker.tasks(filters: [:])) ?? []
+        let earlier = Set(tasks.map(\.id))
+        var starting: [Service] = []
+        for round in orderedRounds(awaiting: absent) {
+            let needs = Set(round.flatMap(\.needs))
+            for service in starting where needs.contains(service.name) {
+                try await awaitStart(of: service, earlier: earlier, docker, report)
+            }
+            starting.removeAll { needs.contains($0.name) }
+            starting += round.filter { absent.contains($0.name) }
             if let job = round.first, job.isJob, !isPaused(job, among: running) {
                 try await awaitNeeds(of: job, docker, report)
                 let run =
@@ -23,6 +36,10 @@ extension Stack {
                 try await deploy(document.keeping(round.map(\.name)), report: report)
             }
         }
+        if hasJobs { try await removeDeparted(among: running, docker) }
+    }
+
+    private func removeDeparted(among running: [Observed.Service], _ docker: Docker.Client) async throws {
         for gone in running where !services.contains(where: { $0.name == gone.name }) {
             try await docker.remove(service: "\(name)_\(gone.name)")
         }

@@ -1,0 +1,77 @@
+import Engines
+import Estate
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
+
+/// Looks after two assumptions of Compose files that Swarm breaks: that a service keeps its address, and that it keeps
+/// its anonymous volumes.
+struct ContainersPart: AgentPart, Service {
+    /// How long after an event the DNS may still change. Docker drops a dead host's addresses without another event.
+    private static let settlingTime = Duration.seconds(90)
+
+    let system = SystemName("stack-containers")
+    private let context: AgentContext
+    /// The running containers of stacks on this host.
+    private let running = ObservableValue<[Docker.Container]>([])
+    private let written = ObservableValue<Set<AnonymousVolume>>([])
+
+    init(_ context: AgentContext) { self.context = context }
+
+    var services: [any Service] { [self] }
+
+    func health() async -> SystemHealth? {
+        let notes = Set(written.value.intersection(volumes).map { $0.warning(on: context.settings.host) })
+        return notes.isEmpty ? nil : SystemHealth(notes: notes.sorted())
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                group.addTask { await watchProxies() }
+                group.addTask { await watchVolumes() }
+            }
+        }
+    }
+
+    private var volumes: [AnonymousVolume] { running.value.flatMap { AnonymousVolume.all(of: $0) } }
+
+    private func watchProxies() async {
+        var reloader = ProxyReloader(context)
+        var listed: ContinuousClock.Instant?
+        var lastPass = ContinuousClock.now
+        while (try? await SharedTimer.wait()) != nil {
+            let now = ContinuousClock.now
+            let event = context.table.lastActivity.value
+            let isSettling: Bool = event.duration(to: now) < Self.settlingTime
+            guard isSettling || lastPass.duration(to: now) > Duration.seconds(30) else { continue }
+            lastPass = now
+            if event != listed || !isSettling {
+                // The host's status already reports a Docker that does not respond.
+                guard let all = try? await context.table.containers() else { continue }
+                running.put(all.filter { $0.state == .running && $0.labels?[Labels.stack] != nil })
+                listed = event
+            }
+            await reloader.pass(running.value)
+        }
+    }
+
+    /// Searches each volume at growing intervals until it holds data.
+    private func watchVolumes() async {
+        var ticks: [AnonymousVolume: Int] = [:]
+        while (try? await SharedTimer.wait(.seconds(10))) != nil {
+            let current = Set(volumes)
+            ticks = ticks.filter { current.contains($0.key) }
+            var found = written.value.intersection(current)
+            for volume in current.subtracting(found) {
+                let age: Int = ticks[volume, default: 0] + 1
+                ticks[volume] = age
+                let isDue = age.nonzeroBitCount == 1 || age.isMultiple(of: 60)
+                guard isDue, let result = await context.logger.run(volume.search) else { continue }
+                if !result.output.isEmpty { found.insert(volume) }
+            }
+            written.put(found)
+        }
+    }
+}

@@ -1,0 +1,15 @@
+extension Docker.Client {
+    /// Returns the IDs of the networks that a container is attached to.
+    package func networkIDs(ofContainer id: String) async throws -> [String] {
+        let container: JSONValue = try await get("/containers/\(id)/json")
+        return container["NetworkSettings"]["Networks"].members.values.compactMap { $0["NetworkID"].text }
+    }
+
+    /// Returns the addresses that this host's DNS knows for each service in a network. This also works on a worker.
+    package func serviceAddresses(inNetwork id: String) async throws -> [String: Set<String>] {
+        let network: JSONValue = try await get("/networks/\(id)", query: [("verbose", "true")])
+        return network["Services"].members.mapValues { service in
+            Set(service["Tasks"].items.compactMap { $0["EndpointIP"].text })
+        }
+    }
+}

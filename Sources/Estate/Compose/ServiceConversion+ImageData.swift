@@ -1,0 +1,79 @@
+import Escaping
+
+/// Warns of data that would end up in an anonymous volume. Compose reuses such a volume, but Swarm gives each task a new
+/// one.
+extension ServiceConversion {
+    /// The directory that holds the data of well-known images, by their path on Docker Hub.
+    private static let dataDirectories: [String: String] = [
+        "library/mariadb": "/var/lib/mysql", "library/mysql": "/var/lib/mysql", "library/percona": "/var/lib/mysql",
+        "library/mongo": "/data/db", "library/couchdb": "/opt/couchdb/data", "library/neo4j": "/data",
+        "library/cassandra": "/var/lib/cassandra", "library/ghost": "/var/lib/ghost/content",
+        "library/nextcloud": "/var/www/html", "clickhouse/clickhouse-server": "/var/lib/clickhouse",
+        "vaultwarden/server": "/data",
+    ]
+    private static let postgresHome = "/var/lib/postgresql"
+    private static let loss = "are neither moved nor backed up, and each new container starts without them"
+
+    /// Where an image keeps its data.
+    private struct ImageData {
+        var directory: String
+        /// The image's `VOLUME`. Unless it is mounted itself, it hides any mount of a directory above it.
+        var volume: String
+
+        var isInVolume: Bool { Paths.isWithin(directory, volume) }
+
+        func isKept(byMountAt target: String) -> Bool {
+            Paths.isWithin(directory, target) && (!isInVolume || Paths.isWithin(target, volume))
+        }
+    }
+
+    func warnOfUnmountedData() {
+        guard !isJob else { return }
+        let place: Cursor = cursor.mappingValue("volumes") ?? cursor
+        for mount in mounts where mount["type"]?.text == "volume" && mount["source"] == nil {
+            guard mount["read_only"] == nil, let target = mount["target"]?.text else { continue }
+            place.warn(
+                "the volume at `\(target)` has no name, so its files \(Self.loss); to keep them, use `NAME:\(target)`"
+            )
+        }
+        guard runsImagesServer, let data = imageData else { return }
+        let targets: [String] = mounts.compactMap { $0["target"]?.text }
+        guard !targets.contains(where: { data.isKept(byMountAt: $0) }) else { return }
+        let target = data.isInVolume ? data.volume : data.directory
+        place.warn(
+            "the image keeps its data in `\(data.directory)`, where no volume of this service receives it, so these files \(Self.loss); mount a named volume at `\(target)`"
+        )
+    }
+
+    /// Whether the service starts the image's server with its usual directory. Database images also serve as clients.
+    private var runsImagesServer: Bool {
+        guard output["entrypoint"] == nil else { return false }
+        guard let command = output["command"] else { return true }
+        let words: [String] = command.text?.splitBytes(atAnyOf: " \n") ?? command.items.compactMap(\.text)
+        let moving: Set<String> = ["--datadir", "--dbpath", "-D", "data_directory"]
+        guard !words.contains(where: { moving.contains($0.bytes(before: "=")) }) else { return false }
+        let servers: Set<String> = ["postgres", "mysqld", "mariadbd", "mongod"]
+        guard let first = words.first else { return true }
+        return first.hasBytePrefix("-") || servers.contains(first)
+    }
+
+    private var imageData: ImageData? {
+        let reference = ImageReference(image)
+        guard reference.server == ImageReference.hub else { return nil }
+        if let directory = Self.dataDirectories[reference.path] {
+            return ImageData(directory: directory, volume: directory)
+        }
+        let postgres: Set<String> = [
+            "library/postgres", "postgis/postgis", "pgvector/pgvector", "timescale/timescaledb",
+        ]
+        guard postgres.contains(reference.path) else { return nil }
+        // Tags look like `17.2-alpine` or `0.8.0-pg17`. Those without a version, such as `latest`, are at least 18.
+        let version: String = reference.version.bytes(after: "pg") ?? reference.version
+        let digits = String(decoding: version.utf8.prefix { Names.isDigit($0) }, as: UTF8.self)
+        let major: Int = Int(digits) ?? 18
+        let volume = major < 18 ? "\(Self.postgresHome)/data" : Self.postgresHome
+        let usual = major < 18 ? volume : "\(volume)/\(major)/docker"
+        let directory: String = output["environment"]?["PGDATA"]?.text ?? usual
+        return Paths.isAbsolute(directory) ? ImageData(directory: stack.secrets.shown(directory), volume: volume) : nil
+    }
+}

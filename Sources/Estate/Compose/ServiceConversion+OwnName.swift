@@ -1,0 +1,69 @@
+import Escaping
+
+/// Lets a health check reach its own container by name. Swarm's DNS lists a task only once it is healthy.
+extension ServiceConversion {
+    /// The options and programs that are followed by a host name.
+    private static let hostMarkers: Set<String> = ["-h", "-H", "-S", "--host", "--hostname", "--server", "host"]
+    private static let networkClients: Set<String> = ["curl", "wget", "nc", "ncat", "netcat", "telnet"]
+
+    /// The words in the health check that may be host names and that the container's `/etc/hosts` lacks.
+    var checkedHosts: Set<String> {
+        var names: Set<String> = []
+        for command in healthCommand.splitBytes(atAnyOf: ";|&\n") {
+            let words = command.splitBytes(atAnyOf: " \t=,()\"'")
+            for word in words {
+                names.formUnion(HostNames.found(in: word))
+                if let rest = word.bytes(after: "/dev/tcp/") { names.insert(rest.bytes(before: "/")) }
+                if word.hasBytePrefix("-h") { names.insert(word.trimmingBytePrefix("-h")) }
+            }
+            for (marker, word) in zip(words, words.dropFirst()) where Self.hostMarkers.contains(marker) {
+                names.insert(word)
+            }
+            let arguments = words.drop { !Self.networkClients.contains(Paths.name(of: $0)) }.dropFirst()
+            for word in arguments { names.insert(word.bytes(before: "/")) }
+        }
+        names.remove(output["hostname"]?.text ?? "")
+        for line in output["extra_hosts"]?.items ?? [] { names.remove((line.text ?? "").bytes(before: ":")) }
+        return names
+    }
+
+    /// The health check as one text, with the service's variables expanded as its shell would expand them.
+    private var healthCommand: String {
+        guard let health = output["healthcheck"], health["disable"] != .flag(true), let test = health["test"] else {
+            return ""
+        }
+        let text: String = test.text ?? test.items.compactMap(\.text).joined(separator: " ")
+        var variables: [String: String] = [:]
+        for entry in output["environment"]?.entries ?? [] { variables[entry.key] = entry.value.text }
+        let interpolation = Interpolation(
+            spend: { self.stack.faults.spend($0, of: .bytes, at: self.cursor.position) },
+            lookup: { [variables] name in variables[name] }
+        ) { _ in }
+        return interpolation.expand(text)
+    }
+
+    /// Puts each of the service's own names that its health check uses into the container's `/etc/hosts`.
+    func resolveOwnNames() {
+        guard !isJob, !usedNetworks.contains("host") else { return }
+        var own: Set<String> = [name, "\(stack.spec.name)_\(name)"]
+        for network in output["networks"]?.entries ?? [] {
+            own.formUnion((network.value["aliases"]?.items ?? []).compactMap(\.text))
+        }
+        let check = cursor.mappingValue("healthcheck")
+        var lines: [YAMLValue] = []
+        for host in own.intersection(checkedHosts).sorted() {
+            // Prefer the host name, because some servers listen only on its address. Replicas need distinct ones.
+            if output["hostname"] == nil, replicas == 1 {
+                output["hostname"] = .text(host)
+                check?.note("added `hostname: \(host)`, because Swarm resolves only the names of healthy services")
+            } else {
+                lines.append(.text("\(host):127.0.0.1"))
+                check?.note(
+                    "added `\(host):127.0.0.1` to `extra_hosts`, because Swarm resolves only the names of healthy services"
+                )
+            }
+        }
+        let given: [YAMLValue] = output["extra_hosts"]?.items ?? []
+        if !lines.isEmpty { output["extra_hosts"] = .list(given + lines) }
+    }
+}

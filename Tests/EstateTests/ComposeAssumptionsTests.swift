@@ -1,0 +1,59 @@
+import Estate
+import TestSupport
+import Testing
+
+@Suite struct `The assumptions of a Compose file` {
+    private func app(_ keys: String, _ rest: String = "", files: [String: String] = [:]) -> CheckResult {
+        let result = checked(files.merging(["compose.yaml": "services:\n  app: { \(keys) }\n\(rest)"]) { $1 })
+        #expect(result.faults.isEmpty, "\(result.faults)")
+        return result
+    }
+
+    @Test func `a health check reaches its own container by name`() {
+        let cases: [String: String] = [
+            "[CMD, wget, 'http://app:5000/up']": "app", "'pg_isready -h app'": "app", "'nc -z app 80'": "app",
+            "'mysqladmin --host=app status'": "app", "': > /dev/tcp/app/80'": "app", "'curl -f $$SELF/up'": "app",
+            "'curl box/up'": "box", "'pg_isready -U app'": "", "'curl http://localhost/app | grep app'": "",
+        ]
+        let keys = "image: a, container_name: box, environment: { SELF: 'http://app' }"
+        for (test, expected) in cases {
+            let hostname: String = app("\(keys), healthcheck: { test: \(test) }")["app"]?["hostname"]?.text ?? ""
+            #expect(hostname == expected, "\(test)")
+        }
+        for key in ["hostname: other", "scale: 2"] {
+            let service = app("image: a, \(key), healthcheck: { test: 'curl app' }")["app"]
+            #expect(service?["extra_hosts"]?.items.first?.text == "app:127.0.0.1")
+        }
+    }
+
+    @Test(arguments: ["./gate/a.conf", "./gate"])
+    func `a container name in a mounted file becomes an alias`(source: String) {
+        let cases: [String: Bool] = [
+            "to: http://my-live:4000/a": true, "server my-live;": true, "root /srv/my-live;": false, "my-lives": false,
+        ]
+        let live = "  live: { image: b, container_name: my-live }"
+        for (text, isAlias) in cases {
+            let result = app("image: a, volumes: ['\(source):/a:ro']", live, files: ["gate/a.conf": text])
+            let hasAlias: Bool = result["live"]?["networks"]?["default"]?["aliases"]?.items.first?.text == "my-live"
+            #expect(hasAlias == isAlias, "\(text)")
+        }
+    }
+
+    @Test func `data outside named volumes gets one warning`() {
+        let cases: [String: Int] = [
+            "'postgres:18-alpine', volumes: ['v:/var/lib/postgresql/data']": 1,
+            "'postgres:18', volumes: ['v:/var/lib/postgresql']": 0,
+            "'postgres:17-alpine', volumes: ['v:/var/lib/postgresql']": 1,
+            "'pgvector/pgvector:0.8.0-pg17', volumes: ['v:/var/lib/postgresql/data/']": 0,
+            "'postgres:17', volumes: ['v:/pg'], environment: [PGDATA=/pg/data]": 0,
+            "'postgres:17', command: psql": 0, "'mariadb:11', volumes: [/var/lib/mysql]": 1,
+            "mongo, volumes: ['v:/data']": 1, "mysql, tmpfs: /var/lib/mysql": 0,
+        ]
+        for (keys, count) in cases {
+            let warnings = app("image: \(keys)", "volumes: { v: {} }").notes.filter {
+                $0.text.contains("neither moved")
+            }
+            #expect(warnings.count == count, "\(keys)")
+        }
+    }
+}
