@@ -170,7 +170,7 @@ let package = Package(
                 "Monitoring/Rules/mariadb-alerts.yml", "Registry/cleanup.sh", "Registry/image.sh", "Servers/install.sh",
                 "Servers/servers.sh",
                 "Stacks/seed.sh", "Storage/ceph.sh", "Storage/osd-disk.sh", "Storage/speaker.py",
-                "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
+                "Volumes/fsync-guard.bt", "Volumes/live-copy.sh", "Volumes/transfer.sh",
             ]
         ),
         module("SystemsCommon", ["Planning", "Estate", "EngineTypes", "Escaping"]),

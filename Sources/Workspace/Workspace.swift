@@ -86,6 +86,7 @@ package struct Workspace: Sendable {
         }
         source.check = { try guarded.refuseKey(at: absolute($0)) }
         source.list = { try FileSystem.names(in: absolute($0)) }
+        source.timeZoneTable = { HostFile.text(TimeZoneReader.table) ?? "" }
         source.realPath = { GuardedFiles.realPath(absolute($0)) }
         return source
     }

@@ -14,7 +14,7 @@ struct JobsTests {
 
     private func job() throws -> Job {
         let text =
-            "estate: x\nhosts: { box: local }\njobs: { clean: { run: site/web, command: [tidy], at: daily 01:00 } }"
+            "estate: x\nhosts: { box: local }\njobs: { clean: { run: site/web, command: [tidy], user: cron, at: daily 01:00 } }"
         return try #require(EstateReader.read(text, file: "").value?.jobs.first)
     }
 
@@ -22,7 +22,7 @@ struct JobsTests {
     func `a missed turn is made up for within two hours, unless the job is newer`(now: Int, since: Int, isDue: Bool)
         throws
     {
-        #expect(JobScheduler.turn(of: try job(), now: now, zone: 0, since: since) == (isDue ? 90_000 : nil))
+        #expect(JobScheduler.turn(of: try job(), now: now, zone: .fixed(0), since: since) == (isDue ? 90_000 : nil))
     }
 
     @Test func `a run has the settings of its service, and none of its names and ports`() throws {
@@ -35,7 +35,9 @@ struct JobsTests {
         ]
         let spec = JobRunner.spec(of: try job(), run: "1", like: model, on: "id")
         let text = String(decoding: try JSONEncoder().encode(spec), as: UTF8.self)
-        #expect(["A=1", "tidy", "node.id==id", #""Condition":"none""#].allSatisfy { text.contains($0) })
+        #expect(
+            ["A=1", "tidy", #""User":"cron""#, "node.id==id", #""Condition":"none""#].allSatisfy { text.contains($0) }
+        )
         #expect(!["80", "serve", "web"].contains { text.contains($0) })
     }
 

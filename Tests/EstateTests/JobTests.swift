@@ -10,14 +10,15 @@ import Testing
         ("every 8h", 0, 8),
     ])
     func `knows its last time`(text: String, zone: Int, hour: Int) {
-        #expect(Schedule(text)?.last(before: Self.sunday + 12 * 3600 + 5, zone: zone).time == Self.sunday + hour * 3600)
+        let last = Schedule(text)?.last(before: Self.sunday + 12 * 3600 + 5, zone: .fixed(zone))
+        #expect(last?.time == Self.sunday + hour * 3600)
     }
 
     @Test func `has one turn in the night in which its time comes twice`() throws {
         let schedule = try #require(Schedule("daily 02:30"))
         #expect(
-            schedule.last(before: Self.sunday + 1800, zone: 7200).turn
-                == schedule.last(before: Self.sunday + 5400, zone: 3600).turn
+            schedule.last(before: Self.sunday + 1800, zone: .fixed(7200)).turn
+                == schedule.last(before: Self.sunday + 5400, zone: .fixed(3600)).turn
         )
     }
 

@@ -56,6 +56,15 @@ struct AdoptionTests {
         )
     }
 
+    @Test func `a cron job keeps its user, and the report names its time zone`() throws {
+        let adoption = try Self.adopted { _, old in
+            old.found["cron"] = ["/etc/crontab": "0 8,20 * * * root docker exec -u www-data wiki-web-1 tidy"]
+            old.found["host"]?["zone"] = "Europe/Stockholm"
+        }
+        #expect(EstateReader.read(adoption.estateText, file: "").value?.jobs.first?.user == "www-data")
+        #expect(adoption.report.contains("timezone: Europe/Stockholm"))
+    }
+
     @Test func `the nginx of a Discourse learns its visitors' addresses from the edge`() throws {
         let adoption = try Self.adopted { container, _ in
             container["Config"]["Env"] = ["DISCOURSE_HOSTNAME=wiki.example"]
@@ -131,8 +140,8 @@ struct AdoptionTests {
     }
 
     @Test(arguments: [
-        ("* * * * *", "every 1m"), ("7 */6 * * *", "every 6h"), ("5 3 * * 7", "sunday 03:05"),
-        ("@daily", "daily 00:00"), ("0 0 1 * *", ""), ("0 9 * * 1-5", ""),
+        ("* * * * *", "* * * * *"), ("7 */6 * * *", "7 */6 * * *"), ("5 3 * * 7", "5 3 * * 7"),
+        ("@daily", "@daily"), ("0 0 1 * *", "0 0 1 * *"), ("0 9 * * 1-5", "0 9 * * 1-5"), ("@reboot", ""),
     ])
     func `cron's times become a job's, or none`(times: String, schedule: String) {
         #expect(CronLine("\(times)\troot  true", user: nil).map { $0.schedule ?? "" } == schedule)

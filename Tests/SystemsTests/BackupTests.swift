@@ -65,8 +65,15 @@ import Testing
     }
 
     @Test func `the hosts' own clocks say when the night is`() {
-        let berlin = BackupSchedule(settings: schedule.settings, zone: 3600)
+        let berlin = BackupSchedule(settings: schedule.settings, zone: .fixed(3600))
         #expect(berlin.slot(Self.pages, now: Self.night).timeIntervalSince1970 == 1_797_557_400)
+    }
+
+    @Test func `the night in which half past two comes twice has one backup`() {
+        let zone = ZoneRules { $0 < 1_792_890_000 ? 7200 : 3600 }
+        let morning = Date(timeIntervalSince1970: 1_792_900_000)
+        let slot = BackupSchedule(settings: schedule.settings, zone: zone).slot(Self.pages, now: morning)
+        #expect(slot.timeIntervalSince1970 == 1_792_888_200)
     }
 
     @Test func `a host that is busy is waited for`() throws {

@@ -146,6 +146,13 @@ package struct CommandExample: Sendable {
             lines: ["volume copy NAME --from-volume SOURCE"]
         ),
         Self(
+            test: "files go into a volume and come out again while its service runs",
+            lines: [
+                "volume upload NAME SOURCE --owner 33:34", "volume upload NAME SOURCE PATH --host kestrel --yes",
+                "volume download NAME PATH DESTINATION --host kestrel --yes",
+            ]
+        ),
+        Self(
             test: "a dump comes back, as it is, packed, and straight from another server",
             lines: ["db load NAME --from URL --password-secret NAME"]
         ),

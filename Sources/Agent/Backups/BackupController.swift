@@ -149,7 +149,7 @@ actor BackupController: Service {
         }
         if estate.records.contains(where: { $0.lockWait != nil }) { await requestLockRemoval() }
         let now = Date()
-        let orders = BackupSchedule(settings: settings, zone: LocalZone.offset(at: now)).next(estate, now: now)
+        let orders = BackupSchedule(settings: settings, zone: LocalZone.rules).next(estate, now: now)
         for order in orders { await dependencies.start(order.job, order.host) }
         problems.put(estate.problems(now: now))
         warnings.put(estate.warnings)

@@ -65,6 +65,7 @@ struct JobRunner: Sendable {
 
     static func spec(of job: Job, run: String, like model: JSONValue, on node: String?) -> JSONValue {
         var spec = singleTask(like: model, command: job.command, on: node)
+        if let user = job.user { spec["TaskTemplate"]["ContainerSpec"]["User"] = .string(user) }
         spec["Name"] = .string(prefix + job.name)
         spec["Labels"] = [Labels.job: .string(job.name), Labels.run: .string(run)]
         return spec

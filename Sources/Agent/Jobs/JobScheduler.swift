@@ -10,14 +10,11 @@ struct JobScheduler: Service {
     let runner: JobRunner
     let table: RoutingTableController
     let leader: LeaderTask
-    let ended: @Sendable (JobRun) async -> Void
-    private let memo = FileCache<[Job]>()
+    /// Receives each scheduled run when it starts, and every run when it ends.
+    let report: @Sendable (JobRun) async -> Void
+    private let installed = InstalledJobs()
 
-    var jobs: [Job] {
-        memo.value(of: JobsSystem.path) {
-            HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? []
-        }
-    }
+    var jobs: [Job] { installed.all }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -41,23 +38,22 @@ struct JobScheduler: Service {
             try await OneOffRunner(docker: runner.docker).removeAbandoned(now: now)
         }
         if services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) {
-            try await runner.collect(jobs, now: now, ended: ended)
+            try await runner.collect(jobs, now: now, ended: report)
         }
         for job in jobs {
-            let since = Int(FileStamp(JobsSystem.path)?.modified ?? 0)
             guard
                 let turn = Self.turn(
                     of: job,
                     now: Int(now.timeIntervalSince1970),
-                    zone: LocalZone.offset(at: now),
-                    since: since
+                    zone: LocalZone.rules,
+                    since: installed.applied
                 ), begun[job.name] != turn
             else { continue }
             let runs = try await runner.runs().filter { $0.job == job.name }
             // Skip this slot if it already has a run, or if the previous run is still in progress.
             if !runs.contains(where: { $0.id == "\(turn)" || $0.state == .running }) {
                 let run = try await runner.start(job, id: "\(turn)", now: now)
-                if run.state != .running { await ended(run) }
+                await report(run)
                 try await runner.forget(keeping: jobs)
             }
             begun[job.name] = turn
@@ -66,8 +62,10 @@ struct JobScheduler: Service {
 
     /// Returns the scheduled start of the job that is due now, if any. A missed start is caught up for two hours,
     /// provided that the job had already been applied at that time.
-    static func turn(of job: Job, now: Int, zone: Int, since: Int) -> Int? {
+    static func turn(of job: Job, now: Int, zone: ZoneRules, since: Int) -> Int? {
         let last = job.schedule.last(before: now, zone: zone)
-        return last.time >= since && now - last.time < 7200 ? last.turn : nil
+        guard last.time >= since, now - last.time < 7200 else { return nil }
+        // A wall time cannot identify the run, because it comes again when the operator changes the time zone.
+        return job.timezone == nil ? last.turn : last.time
     }
 }

@@ -20,6 +20,7 @@ struct JobsPart: AgentPart {
             table: context.table,
             leader: context.leader
         ) { run in
+            guard run.state != .running else { return await heartbeats.take(.started, of: Job.watch(run.job)) }
             // A skipped run counts as a success, so that pausing a service raises no alert about its jobs.
             await heartbeats.take(
                 run.state == .failed ? .failed(code: run.exitCode) : .succeeded,
@@ -62,10 +63,10 @@ struct JobsPart: AgentPart {
         let runs = try await clock.runner.runs()
         let now = Date()
         return clock.jobs.map { job in
-            let last = job.schedule.last(before: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now))
+            let next = job.schedule.next(after: Int(now.timeIntervalSince1970), zone: LocalZone.rules)
             return JobStatus(
                 job,
-                next: Date(timeIntervalSince1970: Double(last.time + job.schedule.period)),
+                next: Date(timeIntervalSince1970: Double(next)),
                 runs: runs
             )
         }

@@ -1,4 +1,5 @@
 import AgentAPI
+import Estate
 import FoundationEssentials
 import Hosts
 import ServiceLifecycle
@@ -31,6 +32,7 @@ struct HeartbeatStore: Service {
 
     private let state: SharedState<[String: JobRecord]>
     private let watches: @Sendable () -> [HeartbeatWatch]
+    private let installed = InstalledJobs()
     private let now: @Sendable () -> Int
 
     init(
@@ -80,7 +82,14 @@ struct HeartbeatStore: Service {
         let records = await state.content
         return watches().map { watch in
             let record = records[watch.name] ?? JobRecord(since: now())
-            return State(watch: watch, record: record, problem: record.problem(of: watch, now: now()))
+            return State(watch: watch, record: record, problem: problem(of: watch, record))
         }
+    }
+
+    private func problem(of watch: HeartbeatWatch, _ record: JobRecord) -> String? {
+        guard let job = installed.all.first(where: { Job.watch($0.name) == watch.name }), job.followsCalendar else {
+            return record.problem(of: watch, now: now())
+        }
+        return record.problem(of: job, applied: installed.applied, zone: LocalZone.rules, now: now())
     }
 }

@@ -58,10 +58,12 @@ extension JobStatus: Listable {
     static let droppableColumns = ["SERVICE", "NEXT"]
     var cells: [String] {
         [
-            name, service, at, LocalTime.text(next), runs.first.map { LocalTime.text($0.start) } ?? "-",
+            name, service, scheduleText, LocalTime.text(next), runs.first.map { LocalTime.text($0.start) } ?? "-",
             runs.first?.result ?? "has not run yet",
         ]
     }
+
+    private var scheduleText: String { timezone.map { "\(at) (\($0))" } ?? at }
 
     /// The job's recent runs with their logs, oldest first, followed by the time of the next run.
     var runHistory: String {

@@ -19,7 +19,7 @@ struct VolumeCommand: AsyncParsableCommand {
         subcommands: [
             VolumeListCommand.self, VolumeShowCommand.self, VolumeQuotaCommand.self, VolumeSnapshotCommand.self,
             VolumeSnapshotsCommand.self, VolumeRemoveCommand.self, VolumeRestoreCommand.self, VolumeReplaceCommand.self,
-            VolumeCopyCommand.self,
+            VolumeCopyCommand.self, VolumeDownloadCommand.self, VolumeUploadCommand.self,
         ]
     )
 }

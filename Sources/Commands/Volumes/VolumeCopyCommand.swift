@@ -14,7 +14,7 @@ struct VolumeCopyCommand: AsyncParsableCommand {
 
             The copy is refused while a container uses the volume, and no container can mount it during the copy. A
             volume that the estate defines is created if it does not exist yet. Both ends need rsync, which `trivet
-            apply` installs on hosts.
+            apply` installs on hosts. To add files while the service runs, use `trivet volume upload`.
 
             EXAMPLES
               trivet volume copy site_pages --from ./pages

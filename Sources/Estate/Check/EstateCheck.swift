@@ -38,6 +38,7 @@ package enum EstateCheck {
         )
         // Fall back to the partly parsed estate, so that errors in its Compose files are reported in the same run.
         guard let estate = reading.value ?? parsed.draft else { return result }
+        result.faults += TimeZoneReader.faults(of: estate, files: files, places: reading.places)
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
         addRules(of: estate, files: files, places: reading.places, to: &result)
         let placeholders = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in

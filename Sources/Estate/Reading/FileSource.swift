@@ -15,6 +15,8 @@ package struct FileSource: Sendable {
     package var generate: @Sendable (Estate, FileSource, KeyPositions) -> GeneratedFiles = { _, _, _ in
         GeneratedFiles()
     }
+    /// Returns the text of this machine's table of time zones, or nil if their names should not be checked.
+    package var timeZoneTable: @Sendable () -> String? = { nil }
     /// Returns the absolute path with symbolic links resolved, or nil if the path is not on disk.
     package var realPath: @Sendable (String) -> String? = { _ in nil }
 

@@ -4,30 +4,48 @@ import Escaping
 enum JobsReader {
     private static let example = "{ run: site/web, command: [php, tidy.php], at: daily 03:00 }"
 
-    static func read(_ cursor: Cursor) -> [Job] {
-        (cursor.mapping("`jobs: { clean: \(example) }`")?.entries ?? []).compactMap(job).sorted { $0.name < $1.name }
+    private static let keys = ["run", "command", "at", "timeout", "user"]
+
+    static func read(_ cursor: Cursor, timezone: String?) -> [Job] {
+        let entries = cursor.mapping("`jobs: { clean: \(example) }`")?.entries ?? []
+        return entries.compactMap { job($0, timezone: timezone) }.sorted { $0.name < $1.name }
     }
 
-    private static func job(_ entry: MappingCursor.Entry) -> Job? {
+    private static func refuseUnknownKeys(of mapping: MappingCursor) {
+        var remedies = ["timezone": ScheduleReader.zoneRemedy, "schedule": "use `at`", "cron": "use `at`"]
+        // Between braces, YAML reads the text after a comma as the next key.
+        for entry in mapping.entries where entry.value.node.isNull && entry.key.containsByte(of: ":*0123456789") {
+            remedies[entry.key] = "put a schedule that contains commas in quotes"
+        }
+        mapping.refuseOthers(than: keys, later: [], remedies: remedies)
+    }
+
+    private static func isUser(_ text: String) -> Bool {
+        let parts = text.splitBytes(at: ":", keepingEmpty: true)
+        let isPlain = text.utf8.allSatisfy { Names.isAlphanumeric($0) || "_.-:".utf8.contains($0) }
+        return isPlain && (1...2).contains(parts.count) && !parts.contains("")
+    }
+
+    private static func job(_ entry: MappingCursor.Entry, timezone: String?) -> Job? {
         if !Names.isLabel(entry.key) || entry.key.count > 30 {
             entry.name.fault(
                 "`\(entry.key)` is not a valid job name",
                 "use up to 30 lower-case letters, digits and inner dashes"
             )
         }
-        guard
-            let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: ["run", "command", "at", "timeout"])
-        else { return nil }
+        guard let mapping = entry.value.mapping("`\(entry.key): \(example)`") else { return nil }
+        refuseUnknownKeys(of: mapping)
         let place = mapping.require("run", "add `run: site/web`")?.text(
             "a stack and its service, such as `run: site/web`",
             where: { $0.splitBytes(at: "/").count == 2 },
             { "`\($0)` is not `stack/service`" }
         )?.splitBytes(at: "/")
-        let schedule = mapping.require("at", "add `at: daily 03:00`")?.text(
-            "`daily 03:00`, `sunday 03:00`, `hourly`, or an interval of at least a minute such as `every 15m`",
-            where: { Schedule($0) != nil },
-            { "`\($0)` is not a valid schedule" }
-        ).flatMap(Schedule.init)
+        let schedule = mapping.require("at", "add `at: daily 03:00`").flatMap(ScheduleReader.read)
+        let user = mapping["user"]?.text(
+            "a name or number, such as `user: www-data` or `user: \"33:33\"`",
+            where: isUser,
+            { "`\($0)` is not a valid user" }
+        )
         let timeout = mapping["timeout"]?.text(
             "a duration, such as `timeout: 2h`",
             where: { Periods.seconds($0) ?? 0 > 0 },
@@ -45,7 +63,9 @@ enum JobsReader {
             service: place[1],
             command: command,
             schedule: schedule,
-            timeout: timeout.flatMap(Periods.seconds)
+            timeout: timeout.flatMap(Periods.seconds),
+            user: user,
+            timezone: timezone
         )
     }
 }

@@ -27,6 +27,8 @@ package struct Estate: Sendable, Equatable {
     package var consoleName: String?
     /// The scheduled jobs, sorted by name.
     package var jobs: [Job] = []
+    /// The time zone of schedules, windows and quiet hours, or nil to follow the hosts' clocks.
+    package var timezone: String?
     /// The delay in seconds before tasks move back to a host that has returned, or nil if rebalancing is off.
     package var rebalance: Int? = 600
     package var cloud: CloudSpec?

@@ -8,51 +8,19 @@ package struct Job: Sendable, Equatable, Codable {
     package var schedule: Schedule
     /// The maximum run time in seconds, after which the job is stopped.
     package var timeout: Int?
+    /// The user as `NAME`, `UID` or `UID:GID`, or nil for the service's user.
+    package var user: String?
+    /// The estate's time zone. It is part of the job, because changing it changes the job's times.
+    package var timezone: String?
 
     /// Returns the name that identifies a job in alerts.
     package static func watch(_ name: String) -> String { "job \(name)" }
     /// The seconds without a successful run after which the job counts as missed: its interval, plus a grace period and
     /// its timeout.
-    package var patience: Int { schedule.period + max(600, min(schedule.period, 7200)) + (timeout ?? 0) }
-}
+    package var patience: Int { schedule.period + Self.grace(forInterval: schedule.period) + (timeout ?? 0) }
+    /// Whether missed runs must be found from the schedule, because no fixed ``patience`` fits it.
+    package var followsCalendar: Bool { !schedule.hasPeriod || (timezone != nil && !schedule.isInterval) }
 
-/// The recurring schedule of a job.
-package struct Schedule: Sendable, Equatable, Codable {
-    package var text: String
-    /// The interval between runs, in seconds.
-    package var period: Int
-    /// The offset in seconds that aligns runs to the configured weekday and time, counted from the start of 1970 in the
-    /// hosts' time zone. It is nil for plain intervals such as `every 15m`.
-    private var offset: Int?
-
-    /// Parses a schedule such as `daily 03:00`, `sunday 03:00`, `hourly` or `every 15m`.
-    package init?(_ text: String) {
-        self.text = text
-        if let time = UpgradeWindow(text.lowercased()) {
-            period = (time.weekday == nil ? 1 : 7) * Periods.day
-            // Count the weekday from Thursday, because Unix time starts on Thursday, 1 January 1970.
-            offset = (time.weekday.map { ($0 + 3) % 7 } ?? 0) * Periods.day + time.minute * 60
-        } else if let seconds = text == "hourly"
-            ? 3600 : text.hasPrefix("every ") ? Periods.seconds(String(text.dropFirst(6))) : nil, seconds >= 60
-        {
-            period = seconds
-        } else {
-            return nil
-        }
-    }
-
-    package struct Occurrence: Sendable {
-        package var turn: Int
-        package var time: Int
-    }
-
-    /// Returns the latest scheduled run at or before `now`. Its `turn` identifies the run, and stays the same when
-    /// daylight saving time ends.
-    ///
-    /// - Parameter zone: the offset from UTC in seconds.
-    package func last(before now: Int, zone: Int) -> Occurrence {
-        let shift = offset.map { $0 - zone } ?? 0
-        let turn = (now - shift) / period
-        return Occurrence(turn: turn * period + (offset ?? 0), time: turn * period + shift)
-    }
+    /// Returns the seconds by which a run may be late.
+    package static func grace(forInterval seconds: Int) -> Int { max(600, min(seconds, 7200)) }
 }

@@ -17,6 +17,9 @@ extension FaultList {
         if line.hasBytePrefix("```") {
             return "remove the lines that begin with ```: they are Markdown code fences"
         }
+        if problem.contains("expected alphabetic or numeric"), line.containsBytes("*") {
+            return "put a value that starts with `*` in quotes, such as `\"*/5 * * * *\"`"
+        }
         if problem.contains("cannot start any token") { return "put the value in quotes" }
         if problem.contains("mapping values are not allowed") {
             return "check the indentation, and quote any value that contains `: `"

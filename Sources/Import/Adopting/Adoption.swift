@@ -80,7 +80,9 @@ package struct Adoption: Sendable {
             let firstLabel = site.names[0].trimmingPrefix("www.").prefix { $0 != "." }
             return Application(claimName(firstLabel), site: site, root: root, of: old, in: estate)
         }
-        return containers + sites
+        var all = containers + sites
+        for index in all.indices { all[index].compareTimeZones(of: old, and: estate) }
+        return all
     }
 
     /// Returns an error message if two applications share files or a database. They cannot be migrated separately,

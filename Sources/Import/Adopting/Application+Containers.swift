@@ -175,12 +175,13 @@ extension Application {
             let mentions = service.containers.keys.compactMap { name in line.command.firstRange(of: " \(name) ") }
             guard let end = mentions.first?.upperBound else { continue }
             let command = String(line.command[end...])
-            add(line, to: service.name, script: command)
-            let choosesUser = line.command[..<end].contains("-u")
+            let user = CronLine.user(inExec: String(line.command[..<end]))
+            add(line, to: service.name, script: command, user: user)
+            let losesUser = user == nil && line.command[..<end].contains("-u")
             let redirectsOutput = command.contains(where: ">|".contains) && !command.contains("/dev/null")
-            if service.isDatabase || choosesUser || redirectsOutput {
+            if service.isDatabase || losesUser || redirectsOutput {
                 plan.decisions.append(
-                    "the job `\(command)` runs in a container of its own, as its service's user, and without the old server's files"
+                    "the job `\(command)` runs in a container of its own, as \(user ?? "its service's user"), and without the old server's files"
                 )
             }
         }

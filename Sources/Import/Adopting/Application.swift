@@ -9,10 +9,12 @@ struct Application {
         /// The command and arguments that precede `sh -c`, such as `runuser`.
         var launcher: [String]
         var script: String
+        var user: String?
 
         func entry(in stack: String) -> YAMLValue {
             var job = YAMLValue.texts(["run": "\(stack)/\(service)", "at": schedule])
             job["command"] = .inline(.texts(launcher + ["sh", "-c", script]))
+            if let user { job["user"] = .text(user) }
             return job
         }
     }
@@ -93,14 +95,28 @@ struct Application {
         return short
     }
 
-    mutating func add(_ line: CronLine, to service: String, script: String, launcher: [String] = []) {
+    mutating func add(
+        _ line: CronLine,
+        to service: String,
+        script: String,
+        launcher: [String] = [],
+        user: String? = nil
+    ) {
         plan.cron.append(line.text)
         guard let schedule = line.schedule else {
             return plan.decisions.append(
                 "`jobs:` cannot express the schedule of `\(line.text)`, so this cron job stops after the move"
             )
         }
-        jobs.append(CronJob(service: service, schedule: schedule, launcher: launcher, script: script))
+        jobs.append(CronJob(service: service, schedule: schedule, launcher: launcher, script: script, user: user))
+    }
+
+    /// Tells the operator if the jobs would run at other times than on the old server.
+    mutating func compareTimeZones(of old: OldServer, and estate: Estate) {
+        guard !jobs.isEmpty, let zone = old.lines("host", "zone").first else { return }
+        let own = estate.timezone ?? "UTC"
+        guard Paths.name(of: zone) != Paths.name(of: own) else { return }
+        plan.decisions.append("cron ran in the time zone \(zone): set `timezone: \(zone)`, or adjust the jobs' times")
     }
 
     /// Adds routes for a site. If that would drop the site's access restrictions, it leaves the decision to the

@@ -30,9 +30,7 @@ struct CronLine: Equatable {
         text = line
         self.user = user ?? words[count - 1]
         command = String(words[count].drop(while: \.isWhitespace)).replacingBytes("\\%", with: "%")
-        schedule =
-            first == "@"
-            ? ["@hourly": "hourly", "@daily": "daily 00:00", "@weekly": "sunday 00:00"][words[0]] : Self.schedule(words)
+        schedule = Schedule(words.prefix(first == "@" ? 1 : 5).joined(separator: " "))?.text
     }
 
     /// The first word of the command. For a variable assignment it is only the name, since the value may be a password.
@@ -60,19 +58,10 @@ struct CronLine: Equatable {
         }
     }
 
-    private static func schedule(_ words: [String]) -> String? {
-        let step = { (word: String) in word == "*" ? 1 : word.hasBytePrefix("*/") ? UInt8(word.dropFirst(2)) : nil }
-        let days = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"]
-        guard words[2] == "*", words[3] == "*" else { return nil }
-        if let minute = UInt8(words[0]), let hour = UInt8(words[1]) {
-            let day =
-                words[4] == "*"
-                ? "daily"
-                : UInt8(words[4]).map { days[Int($0 % 7)] } ?? days.first { $0.prefix(3) == words[4].lowercased() }
-            return day.map { "\($0) \(DaySpan.time(Int(hour) * 60 + Int(minute)))" }
-        }
-        guard words[4] == "*" else { return nil }
-        if UInt8(words[0]) != nil { return step(words[1]).map { "every \($0)h" } }
-        return words[1] == "*" ? step(words[0]).map { "every \($0)m" } : nil
+    /// Returns the user that the options of `docker exec` choose, unless the shell computes it.
+    static func user(inExec start: String) -> String? {
+        let words = (start.bytes(after: "docker exec ") ?? "").splitBytes(atAnyOf: " \t=")
+        guard let user = words.drop(while: { $0 != "-u" && $0 != "--user" }).dropFirst().first else { return nil }
+        return user.utf8.allSatisfy { $0.isAlphanumeric || "_.-:".utf8.contains($0) } ? user : nil
     }
 }

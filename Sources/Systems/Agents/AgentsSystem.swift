@@ -23,7 +23,7 @@ package enum AgentsSystem: System {
                     SealedText(settings(for: host, of: design.estate, facts: design.facts[host.name]))
                 )
             ),
-            .file(File(unitPath, SealedText(unit(factor: design.estate.timeoutFactor)))),
+            .file(File(unitPath, SealedText(unit(factor: design.estate.timeoutFactor, zone: design.estate.timezone)))),
             // Restart one host at a time, because Caddy cannot look up tasks while its agent is starting.
             .unit(
                 Unit(
@@ -80,7 +80,7 @@ package enum AgentsSystem: System {
     private static let noteStop =
         #"{ tail -n 19 $$0; echo "$$(date +%%s) $$SERVICE_RESULT"; } > $$0.new 2> /dev/null; mv $$0.new $$0"#
 
-    private static func unit(factor: Int) -> String {
+    private static func unit(factor: Int, zone: String?) -> String {
         """
         [Unit]
         Description=Trivet agent
@@ -101,7 +101,7 @@ package enum AgentsSystem: System {
         TimeoutStartSec=\(90 * factor)
         TimeoutStopSec=\(5 * factor)
         KillMode=mixed
-        Environment=MALLOC_ARENA_MAX=2
+        Environment=MALLOC_ARENA_MAX=2\(zone.map { " TZ=:\($0)" } ?? "")
         RuntimeDirectory=trivet
         RuntimeDirectoryPreserve=yes
         StateDirectory=trivet

@@ -1,3 +1,4 @@
+package import Estate
 package import FoundationEssentials
 
 /// Decides which host backs up what next, from the repository's contents and the running jobs. It performs no I/O.
@@ -14,16 +15,15 @@ package struct BackupSchedule: Sendable {
     }
 
     package var settings: BackupSettings
-    /// The UTC offset of the hosts' time zone, in seconds.
-    package var zone: Int
+    package var zone: ZoneRules
 
-    package init(settings: BackupSettings, zone: Int = 0) {
+    package init(settings: BackupSettings, zone: ZoneRules = .fixed(0)) {
         self.settings = settings
         self.zone = zone
     }
 
     /// The time of the day's first backups (02:30), in seconds after midnight.
-    private static let dailyStart = 2.5 * 3600
+    private static let dailyStart = 150 * 60
     /// The seconds before a failed backup is retried, so that an unreachable repository is not contacted constantly.
     private static let retryDelay = 900.0
     /// The seconds before another host retries a failed backup. It is short enough to succeed before an alert is sent.
@@ -39,9 +39,13 @@ package struct BackupSchedule: Sendable {
 
     /// Returns the most recent time at which a backup of the item was scheduled.
     package func slot(_ item: BackupItem, now: Date) -> Date {
-        let every = Double(settings.every(item))
-        let shift = Self.dailyStart - Double(zone)
-        return Date(timeIntervalSince1970: ((now.timeIntervalSince1970 - shift) / every).rounded(.down) * every + shift)
+        let every = settings.every(item)
+        let time = Int(now.timeIntervalSince1970)
+        let offset = zone.offset(time)
+        let age: Int = ((time + offset - Self.dailyStart) % every + every) % every
+        // Only hourly backups run again in the hour that repeats when daylight saving time ends.
+        let slot: Int = every <= 3600 ? time - age : zone.firstTime(reaching: time + offset - age)
+        return Date(timeIntervalSince1970: Double(slot))
     }
 
     package func isDue(_ item: BackupItem, in estate: EstateBackups, now: Date) -> Bool {

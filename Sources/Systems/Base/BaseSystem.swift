@@ -20,7 +20,7 @@ package enum BaseSystem: System {
             .block(TextBlock("/etc/hosts", hostNames(of: design.estate))),
             .file(File("/etc/chrony/conf.d/trivet.conf", SealedText(clocks(host, design.estate)))),
             .file(File("/etc/apt/apt.conf.d/60trivet", SealedText(upgrades))),
-            .packages(Packages("base", packages, replacing: ["chrony": timeServices])),
+            .packages(Packages("base", packageNames(for: design.estate), replacing: ["chrony": timeServices])),
             .unit(Unit("chrony.service", watches: ["/etc/chrony/conf.d/trivet.conf"])),
             .file(File("/etc/systemd/journald.conf.d/trivet.conf", SealedText(journal))),
             .unit(Unit("systemd-journald.service", watches: ["/etc/systemd/journald.conf.d/trivet.conf"])),
@@ -28,6 +28,10 @@ package enum BaseSystem: System {
             .sysctl(Sysctl("base", kernel)),
             .address(ServiceAddress(design.estate.network.service)),
         ] + cloudInitNames(on: host, in: design) + Weights.resources
+    }
+
+    private static func packageNames(for estate: Estate) -> [String] {
+        estate.timezone == nil ? packages : packages + ["tzdata"]
     }
 
     /// Adds the host names to cloud-init's template too. With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from

@@ -30,6 +30,8 @@ package struct JobStatus: Sendable, Equatable, Codable {
     package var name: String
     package var service: String
     package var at: String
+    /// The time zone of the schedule, or nil if it follows the hosts' clocks.
+    package var timezone: String?
     package var next: Date
     package var runs: [JobRun]
 
@@ -37,6 +39,7 @@ package struct JobStatus: Sendable, Equatable, Codable {
         name = job.name
         service = "\(job.stack)_\(job.service)"
         at = job.schedule.text
+        timezone = job.followsCalendar ? job.timezone : nil
         self.next = next
         self.runs = runs.filter { $0.job == job.name }.sorted { ($0.start, $0.id) > ($1.start, $1.id) }
     }

@@ -5,9 +5,11 @@ import Estate
 /// Renders Alertmanager's configuration: routing, receivers and repeat intervals.
 enum AlertmanagerFile {
     /// Renders `alertmanager.yml`, with passwords and tokens marked as secret parts.
-    static func render(_ spec: MonitoringSpec, _ secrets: [String: Secret], template: String) -> SealedText {
+    static func render(_ spec: MonitoringSpec, _ secrets: [String: Secret], template: String, timezone: String? = nil)
+        -> SealedText
+    {
         let notify = spec.notify ?? NotifySpec()
-        var parts: [SealedText.Part] = [.text(head(notify, template: template))]
+        var parts: [SealedText.Part] = [.text(head(notify, template: template, zone: timezone ?? "Local"))]
         for isQuiet in [false, true] { parts += receiver(notify, secrets, isQuiet: isQuiet) }
         parts += receiver(notify, secrets, isQuiet: true, isNews: true)
         if let deadMan = notify.deadMan {
@@ -17,13 +19,13 @@ enum AlertmanagerFile {
         return SealedText(parts: parts)
     }
 
-    private static func head(_ notify: NotifySpec, template: String) -> String {
+    private static func head(_ notify: NotifySpec, template: String, zone: String) -> String {
         let watchdog = notify.deadMan == nil ? "nobody" : "outside"
         let pause = notify.quiet == nil ? "" : ", mute_time_intervals: [night]"
         return """
             global: { resolve_timeout: 5m }
             templates: [\(template)]
-            \(notify.quiet.map(night) ?? "")\
+            \(notify.quiet.map { night($0, zone: zone) } ?? "")\
             route:
               receiver: loud
               group_by: [alertname]
@@ -49,13 +51,13 @@ enum AlertmanagerFile {
     }
 
     /// Renders the quiet hours as a time interval. A span that crosses midnight is split in two.
-    private static func night(_ quiet: DaySpan) -> String {
+    private static func night(_ quiet: DaySpan, zone: String) -> String {
         func time(_ minute: Int) -> String { Quote.yamlPreferringSingle(DaySpan.time(minute)) }
         let spans =
             quiet.from < quiet.to
             ? [(quiet.from, quiet.to)] : [(quiet.from, 1440), (0, quiet.to)].filter { $0.0 < $0.1 }
         let times = spans.map { "{ start_time: \(time($0.0)), end_time: \(time($0.1)) }" }.joined(separator: ", ")
-        return "time_intervals:\n- name: night\n  time_intervals: [{ location: Local, times: [\(times)] }]\n"
+        return "time_intervals:\n- name: night\n  time_intervals: [{ location: \(zone), times: [\(times)] }]\n"
     }
 
     /// Renders one receiver. Critical alerts make a sound and warnings do not, if the channel supports that.

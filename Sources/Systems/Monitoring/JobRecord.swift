@@ -89,11 +89,17 @@ package struct JobRecord: Sendable, Equatable, Codable {
         }
     }
 
+    /// Describes the last failure, unless a success followed it.
+    var failure: String? {
+        guard let failed, failed > (succeeded ?? 0) else { return nil }
+        return "failed" + (code.map { " with exit code \($0)" } ?? "")
+    }
+
     /// Describes the job's problem in a phrase that follows its name, or returns nil if it is healthy. The text stays
     /// constant while the problem lasts.
     package func problem(of watch: HeartbeatWatch, now: Int) -> String? {
         let success = succeeded ?? 0
-        if let failed, failed > success { return "failed" + (code.map { " with exit code \($0)" } ?? "") }
+        if let failure { return failure }
         if let runs = watch.runs, let started, started > success, now - started > runs {
             return "has been running for more than \(Periods.text(runs))"
         }

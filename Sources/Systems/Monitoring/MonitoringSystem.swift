@@ -129,7 +129,7 @@ package enum MonitoringSystem: System {
         }
         let alertmanagers = alertmanagers(of: estate)
         if alertmanagers.contains(where: { $0.name == host.name }) {
-            all.append(alertmanager(host, alertmanagers, spec, design.passwords))
+            all.append(alertmanager(host, alertmanagers, spec, design))
         }
         return all
     }
@@ -252,7 +252,7 @@ extension MonitoringSystem {
         _ host: Host,
         _ all: [Host],
         _ spec: MonitoringSpec,
-        _ secrets: [String: Secret]
+        _ design: Design
     ) -> Program {
         let settings = "\(directory)/alertmanager.yml"
         let template = "\(directory)/messages.tmpl"
@@ -269,7 +269,17 @@ extension MonitoringSystem {
             ] + cluster,
             files: [
                 File(template, SealedText(AlertmanagerFile.messages)),
-                File(settings, AlertmanagerFile.render(spec, secrets, template: template), mode: "0640", group: user),
+                File(
+                    settings,
+                    AlertmanagerFile.render(
+                        spec,
+                        design.passwords,
+                        template: template,
+                        timezone: design.estate.timezone
+                    ),
+                    mode: "0640",
+                    group: user
+                ),
             ]
         )
     }

@@ -1,0 +1,70 @@
+import Glibc
+import Hosts
+import Planning
+import Systems
+import TestSupport
+import Testing
+
+@testable import Operations
+
+@Suite(.enabled(if: geteuid() == 0, "needs root")) struct `Copying files while a volume is in use` {
+    private let files: ScratchDirectory
+
+    init() throws {
+        files = try ScratchDirectory([
+            "volumes/v/d/a": "old", "volumes/v/d/kept": "", "here/d/a": "new", "here/d/b": "",
+        ])
+        try files.link("volumes/v/d/out", to: files["here"])
+        try files.link("volumes/v/d/up", to: "../x")
+        try files.link("volumes/v/d/near", to: "a")
+    }
+
+    private func volume(_ path: String) -> FileTransfer.End {
+        FileTransfer.End(path: path, volume: "v", scripts: LiveCopy(volume: files["volumes/v"]))
+    }
+
+    private func local(_ path: String) -> FileTransfer.End { FileTransfer.End(path: files[path]) }
+
+    private func transfer(_ source: FileTransfer.End, _ end: FileTransfer.End, agrees: Bool = false) -> FileTransfer {
+        let person = FakeOperator(agrees: { agrees })
+        return FileTransfer(programs: LocalPrograms(), dialogue: person, source: source, destination: end, name: "d")
+    }
+
+    private func shell(_ script: String) async throws -> [String] {
+        try await Shell.check(Command("sh", ["-ec", "cd \(files.path); \(script)"])).lines
+    }
+
+    @Test func `a download leaves out the links that lead out of it`() async throws {
+        let download = transfer(volume("./d"), local("it's mine"))
+        let summary = try await download.copy(to: download.confirmTarget())
+        #expect(summary.contains("2 files"))
+        #expect(try await shell("ls -A it*") == ["a", "kept", "near"])
+    }
+
+    @Test func `an upload asks first, and keeps owners, modes and other files`() async throws {
+        _ = try await shell("chown 33:33 volumes/v/d; chown 7:7 volumes/v/d/a; chmod 600 volumes/v/d/a")
+        await #expect(throws: Failure.self) { try await transfer(local("here/d"), volume(".")).confirmTarget() }
+        let upload = transfer(local("here/d"), volume("."), agrees: true)
+        _ = try await upload.copy(to: upload.confirmTarget())
+        let found = try await shell("cd volumes/v/d; stat -c %u:%a a b kept; cat a")
+        #expect(found == ["7:600", "33:644", "0:644", "new"])
+    }
+
+    @Test func `a link or file that appears after the check stops the copy`() async throws {
+        for path in ["./d/out/x", "./d/a"] {
+            let upload = transfer(local("here/d/a"), volume(path))
+            let target = FileTransfer.Target(path: path, replaces: false)
+            await #expect(throws: Failure.self) { try await upload.copy(to: target) }
+        }
+        #expect(try await shell("ls -A here; cat volumes/v/d/a") == ["d", "old"])
+    }
+
+    @Test func `a stream that ends between two files leaves nothing behind`() async throws {
+        var source = local("here/d")
+        source.command = { Command("sh", ["-c", #"sh -c "$0" | head -c 10240"#, $0]) }
+        let upload = transfer(source, volume("./fresh"))
+        let target = try await upload.confirmTarget()
+        await #expect(throws: Failure.self) { try await upload.copy(to: target) }
+        #expect(try await shell("ls -A volumes/v") == ["d"])
+    }
+}
