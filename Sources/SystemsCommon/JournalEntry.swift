@@ -15,6 +15,7 @@ package struct JournalEntry: Sendable, Equatable, Codable {
         package static let died = "container died"
         package static let routeLost = "route lost its last task"
         package static let routeServed = "route served again"
+        package static let newRoute = "new route served"
         package static let upgradeBegun = "host upgrades itself"
         package static let upgraded = "packages upgraded"
         package static let upgradeFailed = "upgrade failed"

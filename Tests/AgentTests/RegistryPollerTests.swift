@@ -17,10 +17,10 @@ struct RegistryPollerTests {
         let swarm: StubServer
         let directory = "/tmp/trivet-updates-\(UUID().uuidString)"
 
-        init(images: Int = 1, tags: String? = nil, password: String = "right") async throws {
+        init(images: Int = 1, tags: String? = nil, password: String = "right", running: JSONValue = "16") async throws {
             registry = try StandIn("registry")
             let server = registry.server
-            let digest = try await Self.control(["tags": ["1.2": "16"]], server)["digests"]["1.2"].text ?? ""
+            let digest = try await Self.control(["tags": ["1.2": running]], server)["digests"]["1.2"].text ?? ""
             let services = (0..<images).map {
                 #"{"ID":"\#($0)","Spec":{"Name":"site_s\#($0)","TaskTemplate":{"ContainerSpec":{"Image":"\#(server)/a/b\#($0):1.2@\#(digest)"}}}}"#
             }
@@ -36,6 +36,7 @@ struct RegistryPollerTests {
             }
             var settings = StackUpdates(stack: "site", policy: .auto, units: (0..<images).map { ["s\($0)"] })
             settings.rule.tags[""] = tags.flatMap(TagRange.init)
+            settings.own = []
             try HostFile.makeDirectory(directory)
             try JSONEncoder().encode(settings).write(to: URL(filePath: "\(directory)/site.json"))
             try logIn(password)
@@ -65,13 +66,34 @@ struct RegistryPollerTests {
             return try JSONDecoder().decode(JSONValue.self, from: Data(result.output.utf8))
         }
 
+        func skipOffer() async throws {
+            let store = UpdateStore(docker: .patient(swarm.path), registry: nil, directory: directory)
+            let unit = try await store.units()[0]
+            try await store.change { memory in
+                let image = memory.offer(for: unit)?.image ?? ""
+                _ = memory.obey(
+                    ImageUpdateRequest(.skip, unit: unit.name, image: image, who: "ada"),
+                    for: unit,
+                    tasks: []
+                )
+            }
+        }
+
+        /// Publishes the tags, and returns the offer after the next check.
+        func offer(after tags: JSONValue) async throws -> ImageUpdateState.Offer? {
+            try await control(["tags": tags])
+            return try await look().memory.offers["site_s0"]
+        }
+
         /// As a new leader does.
         @discardableResult
-        func look(times: Int = 1, deadline: Duration = .seconds(60)) async throws -> (
+        func look(times: Int = 1, deadline: Duration = .seconds(60), own: String? = nil) async throws -> (
             memory: ImageUpdateState, problem: String
         ) {
             let store = UpdateStore(docker: .patient(swarm.path), registry: nil, directory: directory)
-            let watch = RegistryPoller(store: store, own: nil, deadline: deadline) { _ in nil }
+            var time = Stopwatch()
+            time.sleep = { _ in }
+            let watch = RegistryPoller(store: store, own: own, deadline: deadline, time: time) { _ in nil }
             for _ in 0..<times { await watch.look(at: try await store.units()) }
             return (try await store.read(), await watch.problems["site_s0"] ?? "")
         }
@@ -106,6 +128,45 @@ struct RegistryPollerTests {
         #expect(try await fixture.look().memory.offers["site_s0"]?.change == "1.2 → 1.90")
     }
 
+    @Test func `an old image with a high tag is no update, and a skipped tag reveals the next`() async throws {
+        let fixture = try await Fixture(tags: "x", running: "16 2026-03-01")
+        let tags: JSONValue = ["1.2": "16 2026-03-01", "1.3": "a", "1.4": "b 2026-02-28", "2021.12": "c 2021-12-16"]
+        for change in ["1.2 → 1.4", "1.2 → 1.3", "1.2 → 1.4"] {
+            #expect(try await fixture.offer(after: tags)?.change == change)
+            try await fixture.skipOffer()
+        }
+    }
+
+    @Test func `daily rebuilds restart the waiting time once, unless the waiting image is deleted`() async throws {
+        let fixture = try await Fixture()
+        #expect(try await fixture.offer(after: ["1.2": "16 1970-01-01 other"]) == nil)
+        #expect(try await fixture.offer(after: ["1.2": "17"])?.change == "16 → 17")
+        let held = try await fixture.offer(after: ["1.2": "18"])
+        #expect(held?.change == "16 → 18")
+        #expect(try await fixture.offer(after: ["1.2": "19"]) == held)
+        let digest = JSONValue.string(ImageReference(held?.image ?? "").digest ?? "")
+        try await fixture.control(["gone": [digest]])
+        #expect(try await fixture.offer(after: ["1.2": "19"])?.change == "16 → 19")
+        #expect(try await fixture.offer(after: ["1.2": "16"]) == nil)
+    }
+
+    @Test func `neither a broken image nor a short rate limit ends the round`() async throws {
+        let fixture = try await Fixture(images: 2)
+        try await fixture.control(["tags": ["1.2": "17"], "errors": [500, 429, 429, 429]])
+        let (memory, problem) = try await fixture.look()
+        #expect(problem.contains("HTTP 500"))
+        #expect(memory.offers["site_s1"]?.change == "16 → 17")
+    }
+
+    @Test func `the estate's registry is asked again during a push, and never needs a login`() async throws {
+        let fixture = try await Fixture(tags: "1.x")
+        let own = fixture.registry.server
+        try await fixture.control(["tags": ["1.2": "16", "1.3": "17"], "errors": [404, 404]])
+        #expect(try await fixture.look(own: own).memory.offers["site_s0"]?.change == "1.2 → 1.3")
+        try await fixture.control(["tags": [:]])
+        #expect(try await fixture.look(own: own).problem.hasSuffix("see `trivet image list`"))
+    }
+
     @Test func `a refused login is tried and told once, until the secret changes`() async throws {
         let fixture = try await Fixture(images: 3, password: "wrong")
         try await fixture.look(times: 2)
@@ -126,7 +187,8 @@ struct RegistryPollerTests {
         let (memory, problem) = try await fixture.look(times: 3)
         #expect(problem.hasSuffix("checks are paused for \(Age.text(seconds))"))
         #expect(memory.notices.isEmpty)
-        #expect(try await fixture.control()["heads"] == 1)
+        let attempts: JSONValue = mood == "abuse" ? 4 : 1
+        #expect(try await fixture.control()["heads"] == attempts)
     }
 
     @Test(arguments: ["slow", "huge", "away"])

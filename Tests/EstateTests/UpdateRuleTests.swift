@@ -34,7 +34,42 @@ struct UpdateRuleTests {
             "1.10", "1.9", "1.11.0", "1.3-alpine", "1.12-rc1", "2.0", "v1.2.7", "v1.3.0", "sha256-1.sig",
             "1.99999999999999999999", "1.",
         ]
-        #expect(TagRange(range)?.highest(of: tags, from: floor) == highest)
+        let found: String = TagRange(range)?.newer(among: tags, than: floor).first ?? floor
+        #expect(found == highest)
+    }
+
+    @Test func `build numbers may grow, while prefixes and variants stay`() throws {
+        let range = try #require(TagRange("x"))
+        let updates: [String: String] = [
+            "4.0.15-ls289": "4.0.16-ls291", "4.0.15-r0-ls99": "4.0.15-r0-ls100", "pg16": "pg17",
+            "1.2-202508210758": "1.2-202509010000", "1.2-1234567": "1.3-a0bfb83", "version-4.0.15": "version-4.1.0",
+            "RELEASE.2025-02-07T10-15-00Z": "RELEASE.2025-03-01T09-00-00Z", "arm64v8-1.2": "arm64v8-1.3",
+            "1.2-debian-12-r3": "1.3-debian-12-r0", "9f2c1ab-ls9": "1a2b3c4-ls10",
+        ]
+        for (old, new) in updates {
+            #expect(range.allows(new, from: old))
+            #expect(!range.allows(old, from: new))
+        }
+        let others: [String: String] = [
+            "2.1-pg16": "2.2-pg17", "pg16-v0.2": "pg17-v0.3", "3.9-temurin-17": "3.9-temurin-21", "1.2-ls1": "1.3-rc2",
+            "abc1234": "abc2345", "sha-1234567": "sha-2345678", "1.2-a0bfb83": "1.2-b0bfb83", "1.2": "nightly-1.3",
+        ]
+        for (old, new) in others { #expect(!range.allows(new, from: old)) }
+    }
+
+    @Test func `check explains a range that cannot act`() {
+        let cases: [[String]] = [
+            ["1", "auto", "never moves"], ["1.2", "off", "updates are off"], ["1.2-pg16", "auto", "contain `pg16`"],
+            ["latest", "auto", "no version number in `latest`"],
+        ]
+        for row in cases {
+            let result = checked(
+                ["compose.yaml": "services: { web: { image: 'a:\(row[0])' } }"],
+                stack: "compose: compose.yaml, update: { when: \(row[1]), tags: 1.x }"
+            )
+            let texts: [String] = result.notes.map(\.text) + result.faults.map(\.remedy)
+            #expect(texts.joined().contains(row[2]))
+        }
     }
 
     @Test func `the settings of a service must fit its image and the services that share it`() {

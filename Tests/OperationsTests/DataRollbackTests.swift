@@ -79,10 +79,11 @@ import Workspace
         try await rollBack(estate)
         expectRolledBack(estate)
         #expect(
-            estate.said[1...3] == [
+            estate.said[1...4] == [
                 "  ~ database forum: its state before the update; MariaDB reports no table written since then",
                 "  ~ volume site_pages: its state before the update; no file was written since then",
                 "  - stopped meanwhile: site_web, stats_reader",
+                "  + the newer data is kept in forum_after_20261025000000, site_pages_after_20261025000000",
             ]
         )
     }

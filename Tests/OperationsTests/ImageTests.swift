@@ -110,6 +110,10 @@ import Testing
         let stacks = [stack].compactMap(\.self)
         #expect(PushedImage.next("registry.internal:5000/site:latest", stacks: stacks) == "trivet deploy shop")
         #expect(PushedImage.next("registry.internal:5000/site:2", stacks: stacks).contains("deploy STACK"))
+        var service = Stack.Service(name: "web", image: "site:1", replicas: 1, configuration: "")
+        service.tags = TagRange("x")
+        let blog = Stack(name: "blog", text: "", services: [service])
+        #expect(PushedImage.next("site:2", stacks: [blog]) == "trivet update blog --check")
     }
 }
 

@@ -202,6 +202,54 @@ struct UpdateTests {
         #expect(memory.due(now: six, zone: 3600).count == 1)
     }
 
+    @Test func `a task that has only just started holds updates back, unless it belongs to a job`() {
+        let since = Int(Self.now.timeIntervalSince1970)
+        var swarm = SwarmView()
+        for name in ["front", "job"] {
+            swarm.services.append(SwarmView.Service(id: name, name: name, stack: "a", routes: []))
+            swarm.tasks.append(
+                SwarmView.Task(
+                    id: name,
+                    service: name,
+                    node: "",
+                    isRunning: true,
+                    isWanted: true,
+                    ports: [],
+                    since: since
+                )
+            )
+        }
+        let cases: [Double: [String]] = [2: ["front"], 10: []]
+        for (age, unsettled) in cases {
+            var choice = UpdateChoice(memory: ImageUpdateState(), now: Self.now + age, zone: 0)
+            choice.noteYoungTasks(in: swarm, lasting: ["front"])
+            #expect(choice.unsettled == unsettled)
+        }
+    }
+
+    @Test func `an update that the operator rolled back is not called refused`() throws {
+        var (_, memory) = try Self.begun([Self.service()])
+        memory.fail("site_web", because: "ada rolled it back", isSure: true, known: [], at: nil)
+        memory.end("site_web", now: Self.now)
+        #expect(memory.runs["site_web"]?.outcome?.contains("was undone (ada") == true)
+    }
+
+    @Test func `the webhook prefers a public name`() throws {
+        let text = """
+            estate: tern
+            hosts: { one: { ssh: one } }
+            stacks: { site: { compose: c.yaml, routes: { a.example: 'web:80' } } }
+            """
+        let files = FileSource(["c.yaml": "services: { web: { image: a } }"])
+        let result = EstateCheck.check(estateText: text, file: "trivet.yaml", files: files, secretNames: nil)
+        var estate = try #require(result.estate)
+        estate.consoleName = "console.example"
+        estate.edge.internalNames = ["console.example"]
+        #expect(UpdateHookHost(estate)?.name == "a.example")
+        estate.edge.internalNames.append("a.example")
+        #expect(UpdateHookHost(estate)?.warning != nil)
+    }
+
     @Test func `a bare 429 doubles the pause, and is news once after a day`() {
         var pauses: [RegistryBackoff] = []
         for _ in 0..<7 {

@@ -32,7 +32,7 @@ struct BalancePart: AgentPart, Service {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(BalanceAPI.plan) { _ in
-            try await balance(of: estateStatus()).plan(isAsked: true)
+            try await requestedPlan()
         }
         router.serve(BalanceAPI.move) { call in
             let move = try await call.body()
@@ -89,6 +89,15 @@ struct BalancePart: AgentPart, Service {
         } else {
             schedule.didRebalance()
         }
+    }
+
+    /// Returns the plan for `trivet rebalance`. It omits the temporary services of scheduled jobs and `trivet run`.
+    private func requestedPlan() async throws -> Balance.Plan {
+        let status = try await estateStatus()
+        let lasting = Set(status.services.map(\.name))
+        var plan = try await balance(of: status).plan(isAsked: true)
+        plan.stays = plan.stays.filter { lasting.contains($0.key) }
+        return plan
     }
 
     private func estateStatus() async throws -> EstateStatus {

@@ -8,6 +8,10 @@ import Systems
 /// Polls registries for the current digests of the estate's image tags. Requests to one registry run in sequence, so
 /// wrong credentials are tried only once.
 actor RegistryPoller {
+    /// A registry counts as unreachable if this many images fail at the start of a round.
+    private static let failureLimit = 3
+    private static let cacheLimit = 500
+
     private let store: UpdateStore
     private let own: String?
     private let deadline: Duration
@@ -15,6 +19,8 @@ actor RegistryPoller {
     private let local: @Sendable (String) async -> ImageFacts?
     private let time: Stopwatch
     private var pauses: [String: RegistryBackoff] = [:]
+    /// The images that have been read, by server and digest.
+    private var builds: [String: [String: ImageBuildInfo]] = [:]
     /// The reason why the last registry check failed, keyed by the name of the ``UpdateUnit``.
     private(set) var problems: [String: String] = [:]
 
@@ -72,13 +78,7 @@ actor RegistryPoller {
         do {
             if wasRefused { throw Registry.Failure.loginRefused }
             try await with(server) { client in
-                var digests: [String: String] = [:]
-                for unit in units {
-                    do { try await look(at: unit, memory, &digests, &client) } catch Registry.Failure.missing {
-                        problems[unit.name] = RegistryBackoff(.missing, of: server, after: nil, now: .zero).words
-                        try await store.change { $0.offers[unit.name] = nil }
-                    }
-                }
+                try await look(at: units, on: server, memory, client)
             }
             pauses[server] = nil
         } catch let failure as Registry.Failure {
@@ -93,37 +93,57 @@ actor RegistryPoller {
         }
     }
 
-    private func look(
-        at unit: UpdateUnit,
-        _ memory: ImageUpdateState,
-        _ digests: inout [String: String],
-        _ client: inout Registry.Client
-    ) async throws {
-        let image = unit.lead.origin
-        guard let running = image.digest else {
+    /// Checks each image. The failure of a single image does not end the round.
+    private func look(at units: [UpdateUnit], on server: String, _ memory: ImageUpdateState, _ client: Registry.Client)
+        async throws
+    {
+        var search = ImageSearch(
+            client: client,
+            memory: memory,
+            time: time,
+            isEstateRegistry: server == own,
+            builds: builds[server] ?? [:]
+        )
+        search.client.sleep = time.sleep
+        defer { builds[server] = search.builds.count > Self.cacheLimit ? nil : search.builds }
+        var failures = 0
+        for (index, unit) in units.enumerated() {
+            do {
+                try await look(at: unit, &search)
+            } catch Registry.Failure.missing {
+                let elsewhere = RegistryBackoff(.missing, of: server, after: nil, now: .zero).words
+                problems[unit.name] =
+                    server == own ? "the estate's registry does not have the image; see `trivet image list`" : elsewhere
+                try await store.change { $0.offers[unit.name] = nil }
+            } catch Registry.Failure.unreachable(let cause) {
+                failures += 1
+                let haveAllFailed = failures > index
+                if haveAllFailed, failures == min(units.count, Self.failureLimit) {
+                    throw Registry.Failure.unreachable(cause)
+                }
+                problems[unit.name] = "the image cannot be checked at \(server): \(cause)"
+            }
+        }
+    }
+
+    private func look(at unit: UpdateUnit, _ search: inout ImageSearch) async throws {
+        let running = unit.lead.origin
+        guard running.digest != nil else {
             return problems[unit.name] = "its image has no digest; run `trivet deploy \(unit.settings.stack)` to pin it"
         }
-        var tag = image.version
-        if let range = unit.range, range.allows(tag, from: tag) {
-            tag = range.highest(of: try await client.tags(of: image.path), from: tag)
-        }
-        let name = "\(image.repository):\(tag)"
-        let digest = if let known = digests[name] { known } else { try await client.digest(of: image.path, tag) }
-        digests[name] = digest
+        let image = try await search.image(for: unit, now: Date())
         problems[unit.name] = nil
-        let newest = "\(name)@\(digest)"
-        guard digest != running else {
-            if memory.offers[unit.name] != nil { try await store.change { $0.see(newest, for: unit, now: Date()) } }
+        guard image != unit.image else {
+            if search.memory.offers[unit.name] != nil { try await store.change { $0.offers[unit.name] = nil } }
             return
         }
-        guard memory.offer(for: unit)?.image != newest else { return }
-        let new = ImageFacts(try await client.config(of: image.path, digest))
-        let old =
-            if let facts = await local(unit.lead.image) { facts } else {
-                try? ImageFacts(await client.config(of: image.path, running))
-            }
+        guard search.memory.offer(for: unit)?.image != image else { return }
+        let new = try await search.build(of: ImageReference(image)).facts
+        var facts = await local(unit.lead.image)
+        if facts == nil { facts = try? await search.build(of: running).facts }
+        let old = facts
         try await store.change {
-            $0.see(newest, for: unit, now: Date())
+            $0.see(image, for: unit, now: Date())
             $0.offers[unit.name]?.old = old
             $0.offers[unit.name]?.new = new
         }

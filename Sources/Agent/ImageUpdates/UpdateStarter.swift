@@ -79,7 +79,10 @@ struct UpdateStarter: Sendable {
             choice.restorable.insert(BackupItem(item.kind, item.volume))
         }
         choice.restorable.formUnion(try AllStores.all.flatMap { try $0.snapshotItems(on: storeHost) })
-        choice.noteYoungTasks(in: await context.table.lastReading()?.view ?? SwarmView())
+        choice.noteYoungTasks(
+            in: await context.table.lastReading()?.view ?? SwarmView(),
+            lasting: status.services.map(\.name)
+        )
         return choice
     }
 

@@ -35,6 +35,7 @@ actor RoutingTableController {
     private var isTableConfirmed = false
     private var departures = StoppingTasks()
     private var lingering = DrainingUpstreams()
+    private var newRoutes = NewRoutes()
     private var pace = PollingPolicy()
     private var reading: SwarmReader.Reading?
     private var lastFull: Timestamped<[ServiceStatus]>?
@@ -160,14 +161,16 @@ actor RoutingTableController {
 
     private func adopt(_ fresh: SwarmReader.Reading) async {
         count(fresh.failures, crashes: fresh.crashes)
-        if let before = reading, fresh.nodes.contains(where: { $0.leader && $0.address == reader.settings.address }) {
-            for change in SwarmChanges.between(before, fresh) {
-                await journal.note(what: change.what, subject: change.subject, detail: change.detail)
-            }
+        let computed = RoutingTable.compute(from: fresh.view)
+        let isLeader = fresh.nodes.contains { $0.leader && $0.address == reader.settings.address }
+        var changes: [SwarmChanges.Change] = []
+        if let before = reading, isLeader { changes = SwarmChanges.between(before, fresh) }
+        changes = newRoutes.revise(changes, routes: computed.routes, now: .now)
+        for change in changes where isLeader {
+            await journal.note(what: change.what, subject: change.subject, detail: change.detail)
         }
         reading = fresh
         readingAvailable.raise()
-        let computed = RoutingTable.compute(from: fresh.view)
         lingering.note(computed, after: table, now: .now)
         take(computed)
     }

@@ -123,8 +123,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
         func run() async throws {
             let design = try await estate.workspace().intent()
-            guard design.estate.hasUpdates,
-                let name = design.estate.consoleName ?? design.estate.stacks.flatMap(\.routes).first?.hostName
+            guard design.estate.hasUpdates, let host = UpdateHookHost(design.estate)
             else {
                 throw Failure(
                     .invalid,
@@ -132,7 +131,8 @@ struct UpdateCommand: AsyncParsableCommand {
                     next: "add a route, and a stack with `update: auto` or `update: notify`"
                 )
             }
-            print("https://\(name)\(EdgeSystem.hooks(ImageUpdatesSystem.token(in: design)).outside)")
+            if let warning = host.warning { Terminal.say("warning: \(warning)") }
+            print("https://\(host.name)\(EdgeSystem.hooks(ImageUpdatesSystem.token(in: design)).outside)")
         }
     }
 }

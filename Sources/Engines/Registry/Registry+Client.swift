@@ -15,6 +15,9 @@ extension Registry {
             "docker.distribution.manifest.v2",
         ].map { "application/vnd.\($0)+json" }.joined(separator: ", ")
 
+        /// The longest rate limit that a request waits for, in seconds.
+        private static let shortLimit = 10
+
         private let http: HTTPClient
         private let base: String
         private let login: Docker.Login?
@@ -23,6 +26,8 @@ extension Registry {
         private let end: ContinuousClock.Instant
         /// The cached `Authorization` header for each repository.
         private var authorizations: [String: String] = [:]
+        /// Waits before a rate-limited request is repeated. If it is nil, such a request fails at once.
+        package var sleep: (@Sendable (Duration) async throws -> Void)?
 
         /// - Parameters:
         ///   - isPrivate: whether to trust only the certificate authorities in Docker's `certs.d` for this server.
@@ -65,37 +70,49 @@ extension Registry {
             struct Page: Decodable { var tags: [String]? }
             var tags: [String] = []
             var query = "?n=1000"
-            for _ in 0..<100 where tags.count < 100_000 {
+            for _ in 0..<1000 where tags.count < 100_000 {
                 let answer = try await ask(.get, repository, "tags/list\(query)")
                 tags += try Self.read(Page.self, answer).tags?.filter { $0.utf8.count <= 128 } ?? []
                 guard let next = answer.header("Link")?.split(separator: ",").first(where: { $0.contains("\"next\"") })
-                else { break }
+                else { return tags }
                 query = String(next.prefix { $0 != ">" }.drop { $0 != "?" })
             }
-            return tags
+            throw Failure.unreachable("the list of tags has not ended after \(tags.count) entries")
         }
 
-        /// Fetches an image's configuration. This counts towards the registry's pull limit.
-        package mutating func config(of repository: String, _ digest: String) async throws -> Docker.ImageConfig {
+        /// Fetches an image's metadata. This counts towards the registry's pull limit.
+        package mutating func image(of repository: String, _ digest: String) async throws -> Registry.Image {
             struct Manifest: Decodable {
                 struct Part: Decodable {
-                    struct Platform: Decodable { var os: String? }
+                    struct Platform: Decodable { var os, architecture: String? }
                     var digest: String
                     var platform: Platform?
                 }
                 var manifests: [Part]?
                 var config: Part?
             }
-            struct Blob: Decodable { var config: Docker.ImageConfig? }
+            struct Blob: Decodable {
+                var config: Docker.ImageConfig?
+                var created: String?
+            }
             var manifest = try Self.read(Manifest.self, await ask(.get, repository, "manifests/\(digest)"))
-            if let part = manifest.manifests?.first(where: { $0.platform?.os == "linux" }) {
+            let linux: [Manifest.Part] = (manifest.manifests ?? []).filter { $0.platform?.os == "linux" }
+            let architectures: [String?] = ["amd64", "arm64"]
+            let usable: [Manifest.Part] = linux.filter { architectures.contains($0.platform?.architecture) }
+            let digests: [String] = try usable.prefix(16).map { try Self.checked($0.digest) }
+            if let part = usable.first ?? linux.first {
                 manifest = try Self.read(
                     Manifest.self,
                     await ask(.get, repository, "manifests/\(Self.checked(part.digest))")
                 )
             }
             let blob = try await ask(.get, repository, "blobs/\(Self.checked(manifest.config?.digest))")
-            return try Self.read(Blob.self, blob).config ?? Docker.ImageConfig()
+            let found = try Self.read(Blob.self, blob)
+            return Registry.Image(
+                config: found.config ?? Docker.ImageConfig(),
+                created: found.created,
+                manifests: digests.sorted()
+            )
         }
 
         private mutating func ask(_ method: Wire.Method, _ repository: String, _ path: String) async throws
@@ -153,7 +170,25 @@ extension Registry {
             return "Bearer \(grant.token ?? grant.other ?? "")"
         }
 
+        /// Sends a request, and repeats it if a rate limit may last only seconds.
         private func send(_ method: Wire.Method, _ address: String, _ authorization: String?) async throws
+            -> Wire.Response
+        {
+            for delay in [1, 2, 4] {
+                do {
+                    return try await sendOnce(method, address, authorization)
+                } catch Failure.limited(let seconds) {
+                    let wait: Int = max(delay, seconds ?? 0)
+                    guard let pause = self.sleep, wait <= Self.shortLimit else {
+                        throw Failure.limited(seconds: seconds)
+                    }
+                    try await pause(.seconds(wait))
+                }
+            }
+            return try await sendOnce(method, address, authorization)
+        }
+
+        private func sendOnce(_ method: Wire.Method, _ address: String, _ authorization: String?) async throws
             -> Wire.Response
         {
             guard address.hasBytePrefix("https://") || address.hasBytePrefix("\(base)/") else {

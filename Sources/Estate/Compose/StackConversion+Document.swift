@@ -112,7 +112,7 @@ extension StackConversion {
             fault(
                 inEstate: name.isEmpty ? "update.tags" : "update.tags.\(name)",
                 "no tag in \(spec.compose) is within this range",
-                "set the image to the lowest version that you accept, such as `image: app:1.2` for `1.x`"
+                TagRange.remedy(for: tags)
             )
         }
     }

@@ -12,6 +12,7 @@ extension StackConversion {
                 warnOfDigest(of: service)
                 continue
             }
+            explainRange(of: service)
             guard let rule = rules[service.name] else { continue }
             if let range = rule.tags { checkTag(of: service, isIn: range) }
             checkSharedImage(of: service, among: services)
@@ -25,13 +26,36 @@ extension StackConversion {
         note(inEstate: "update", "\(problem) \(remedy)", level: .warning)
     }
 
+    /// Warns about a range that can never select another tag, and names the numbers in a tag that will not change.
+    private func explainRange(of service: ServiceConversion) {
+        let name = service.name
+        let rule = spec.updateRule
+        let tag = ImageReference(service.image).version
+        guard let range = rule.range(of: name), let version = TagRange.Version(tag), range.allows(tag, from: tag) else {
+            return
+        }
+        let isNamed = rule.tags[name] != nil || rule.services?[name]?.tags != nil
+        if spec.updatePolicy(of: name) == .off {
+            guard isNamed || !spec.hasUpdates else { return }
+            let problem = "`\(name)` has a range of tags, but its updates are off."
+            note(inEstate: "update", "\(problem) Set `when: auto` or `when: notify`, or remove `tags`", level: .warning)
+        } else if !range.canAdvance(version) {
+            let problem = "`\(name)` never moves to another tag, because its range fixes every number of `\(tag)`."
+            let remedy = "Write the full version in \(spec.compose), or remove `tags` to follow new builds of this tag"
+            note(inEstate: "update", "\(problem) \(remedy)", level: .warning)
+        } else if !version.variants.isEmpty {
+            let kept = version.variants.map { "`\($0)`" }.joined(separator: " and ")
+            note(inEstate: "update", "`\(name)` moves from `\(tag)` only to tags that also contain \(kept)")
+        }
+    }
+
     private func checkTag(of service: ServiceConversion, isIn range: TagRange) {
         let tag = ImageReference(service.image).version
         guard !range.allows(tag, from: tag) else { return }
         fault(
             inEstate: "update.services.\(service.name).tags",
             "the tag of `\(service.name)` in \(spec.compose) is not within this range",
-            "set the image to the lowest version that you accept, such as `image: app:1.2` for `1.x`"
+            TagRange.remedy(for: [tag])
         )
     }
 

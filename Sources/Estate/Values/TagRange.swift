@@ -1,23 +1,5 @@
 /// The range of image tags that a service may be updated to, such as `1.x`.
 package struct TagRange: Sendable, Equatable, Codable {
-    /// An image tag parsed as a version number, such as `v1.2.3-alpine`.
-    package struct Version: Sendable {
-        package var numbers: [Int]
-        /// The tag without its numbers, such as `v..-alpine`. Only tags with the same form are comparable.
-        var form: String
-
-        package init?(_ tag: String) {
-            let rest = tag.trimmingPrefix("v")
-            let digits = rest.prefix { $0.isNumber || $0 == "." }
-            let parts = digits.split(separator: ".", omittingEmptySubsequences: false)
-            let suffix = rest.dropFirst(digits.count)
-            numbers = parts.compactMap { Int($0) }
-            form = "\(tag.prefix(tag.count - rest.count))\(digits.filter { $0 == "." })\(suffix)"
-            // Reject digits that are directly followed by a letter, because the tag may be a commit hash.
-            guard numbers.count == parts.count, suffix.first?.isLetter != true else { return nil }
-        }
-    }
-
     private var fixed: [Int]
 
     package init?(_ text: String) {
@@ -30,11 +12,32 @@ package struct TagRange: Sendable, Equatable, Codable {
     /// `tag` must not be older.
     package func allows(_ tag: String, from floor: String) -> Bool {
         guard let new = Version(tag), let old = Version(floor) else { return false }
-        return new.form == old.form && new.numbers.starts(with: fixed) && old.numbers.starts(with: fixed)
-            && !new.numbers.lexicographicallyPrecedes(old.numbers)
+        return tag == floor ? old.numbers.starts(with: fixed) : leads(from: old, to: new)
     }
 
-    package func highest(of tags: [String], from floor: String) -> String {
-        tags.reduce(floor) { allows($1, from: $0) && !allows($0, from: $1) ? $1 : $0 }
+    /// Returns the tags that `floor` may be updated to, highest first.
+    package func newer(among tags: [String], than floor: String) -> [String] {
+        guard let old = Version(floor) else { return [] }
+        var found: [(tag: String, version: Version)] = []
+        for tag in tags {
+            if let new = Version(tag), leads(from: old, to: new) { found.append((tag, new)) }
+        }
+        found.sort { $1.version.precedes($0.version) }
+        return found.map { $0.tag }
+    }
+
+    /// Whether the range leaves any number of the version free to grow.
+    func canAdvance(_ version: Version) -> Bool { version.numbers.count > fixed.count || !version.builds.isEmpty }
+
+    /// Returns the advice for tags of which none is within a range.
+    static func remedy(for tags: [String]) -> String {
+        let advice = "set the image to the lowest version that you accept, such as `image: app:1.2` for `1.x`"
+        guard let tag = tags.first, tags.allSatisfy({ Version($0) == nil }) else { return advice }
+        return
+            "Trivet finds no version number in `\(tag)`; remove `tags` to follow new builds of this tag, or \(advice)"
+    }
+
+    private func leads(from old: Version, to new: Version) -> Bool {
+        new.form == old.form && new.numbers.starts(with: fixed) && old.numbers.starts(with: fixed) && old.precedes(new)
     }
 }

@@ -111,19 +111,17 @@ struct ApplyRun: Workflow {
         }
     }
 
-    /// Records each host's changes in its journal, and estate-wide changes on the first reachable host. Hosts without a
-    /// running agent are skipped.
+    /// Records the whole run as one event, on the first host whose agent responds.
     private func note(_ survey: Survey, what: String, failures: [Failure]) async {
-        let speaker = sessions.reachable.first
-        let estate = intent.estate.name
-        _ = await sessions.each { name in
-            var part = survey.plan
-            part.steps.removeAll { $0.host != name && !($0.host == nil && name == speaker) }
-            guard !part.isEmpty else { return }
-            let failed = failures.filter { $0.host == name || ($0.host == nil && name == speaker) }.count
-            let detail = part.summary + (failed == 0 ? "" : " \(failed) failed.")
-            let note = JournalNote(who: dialogue.operatorName, what: what, subject: estate, detail: detail)
-            try await sessions.ask(JournalAPI.record, note, of: [name], within: 5)
+        guard !survey.plan.isEmpty else { return }
+        let changed: [String] = Set(survey.plan.steps.compactMap(\.host)).sorted()
+        var detail = survey.plan.summary
+        if !failures.isEmpty { detail += " \(failures.count) failed." }
+        if !changed.isEmpty { detail += " Hosts: \(changed.joined(separator: ", "))." }
+        let note = JournalNote(who: dialogue.operatorName, what: what, subject: intent.estate.name, detail: detail)
+        for name in sessions.reachable {
+            let recorded = try? await sessions.ask(JournalAPI.record, note, of: [name], within: 5)
+            if recorded != nil { return }
         }
     }
 }

@@ -31,9 +31,12 @@ struct DataRollback: Workflow {
         try await refuseOtherSwaps(design, access)
         let steps = try await withBackups(remainingSteps(access))
         let users = try await users(in: design, access)
-        say("  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time))")
+        say("  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time)) (\(versions))")
         for step in steps where step.work.isInPlace { say("  ~ \(try await describe(step, access))") }
         say("  - stopped meanwhile: \(users.joined(separator: ", "))")
+        let kept = allNames.map { replacement(of: $0).aside }.joined(separator: ", ")
+        say("  + the newer data is kept in \(kept)")
+        say("Trivet cannot tell a migration's writes from those of users. Look for their work in the kept data.")
         try dialogue.agree("Roll back, without the data written since then?", otherwise: "nothing was changed")
         try await copy(steps, on: hosts)
         try await change(unit.name, by: "trivet update back --with-data") { locked in
@@ -41,9 +44,25 @@ struct DataRollback: Workflow {
             try await checkUnchanged(steps, users: users, design, access)
             try await refuseOtherSwaps(design, access)
             try await swap(steps, holding: ServiceHold(names: users, swap: pending(design), access: access), access)
-            let kept = allNames.map { replacement(of: $0).aside }.joined(separator: ", ")
-            return "\(unit.name) is rolled back to its previous image and data; the newer data is in \(kept)"
+            return "\(unit.name) is rolled back with its data (\(versions)). To remove the newer data, run \(removals)."
         }
+    }
+
+    /// The change of versions, such as `1.43 → 1.39`. Builds of the same tag are named by their digests.
+    private var versions: String {
+        let images = [ImageReference(last.to), ImageReference(last.from)]
+        let isSameTag = images[0].version == images[1].version
+        let names: [String] = images.map { image in
+            guard isSameTag, let digest = image.digest else { return image.version }
+            return "build \(digest.dropFirst(7).prefix(7))"
+        }
+        return names.joined(separator: " → ")
+    }
+
+    private var removals: String {
+        let databases: [String] = point.databases.map { "`trivet db drop \(replacement(of: $0).aside)`" }
+        let volumes: [String] = point.volumes.map { "`trivet volume remove \(replacement(of: $0).aside)`" }
+        return (databases + volumes).joined(separator: " and ")
     }
 
     private func pending(_ design: Design) -> PendingSwap {

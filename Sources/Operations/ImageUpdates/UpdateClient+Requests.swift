@@ -43,7 +43,7 @@ extension UpdateClient {
         }
         try await order(.skip, unit.name, image: unit.new?.image ?? "")
         say(
-            "\(unit.name) skips \(unit.new?.change ?? ""); run `trivet update \(unit.name) --now` to install it anyway"
+            "\(unit.name) skips \(unit.new?.change ?? ""); run `trivet update \(unit.name) --check` to look for another image"
         )
     }
 

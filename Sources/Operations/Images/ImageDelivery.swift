@@ -90,7 +90,12 @@ struct ImageDelivery: Workflow {
                 next: "check the host's free space with `df -h`"
             )
         case ImageScript.Status.notBuilt:
-            throw failure(.refused, "the image could not be built", next: "fix the error, then \(again)")
+            let words = log.words.lowercased()
+            let isUnknownSyntax = words.contains("unknown flag") || words.contains("unknown instruction")
+            let hint =
+                " (on Debian 12, heredocs and `COPY --link` need `# syntax=docker/dockerfile:1` as the first line)"
+            let next = "fix the error\(isUnknownSyntax ? hint : ""), then \(again)"
+            throw failure(.refused, "the image could not be built", next: next)
         case ImageScript.Status.notPushed:
             throw failure(
                 .refused,
@@ -109,11 +114,15 @@ package struct PushedImage: Codable, Sendable {
     var digest: String?
     package var host: String
 
-    /// Returns the next step to suggest after a push, which is to deploy the stacks that use the image.
+    /// Returns the next step to suggest after a push, which is to deploy or update the stacks that use the image.
     package static func next(_ image: String, stacks: [Stack]) -> String {
         let tag = ImageReference(image).tag
         let users = stacks.filter { $0.services.contains { ImageReference($0.image).tag == tag } }
         guard users.isEmpty else { return users.map { "trivet deploy \($0.name)" }.joined(separator: ", ") }
+        let followers = stacks.filter { stack in stack.services.contains { $0.accepts(ImageReference(image)) } }
+        guard followers.isEmpty else {
+            return followers.map { "trivet update \($0.name) --check" }.joined(separator: ", ")
+        }
         return "set this image in the service's Compose file, then run `trivet deploy STACK`"
     }
 }

@@ -32,9 +32,9 @@ package struct ImageFacts: Sendable, Equatable, Codable {
 
     /// Returns the major version from the image's metadata, falling back to its tag.
     static func major(_ facts: ImageFacts?, _ image: String) -> Int? {
-        [facts?.version, ImageReference(image).version].lazy.compactMap {
-            $0.flatMap(TagRange.Version.init)?.numbers.first
-        }.first
+        let texts: [String] = [facts?.version ?? "", ImageReference(image).version]
+        let versions: [TagRange.Version] = texts.compactMap { TagRange.Version($0) }
+        return versions.first(where: \.isOfApplication)?.numbers.first
     }
 }
 

@@ -73,7 +73,10 @@ extension ImageUpdateState {
             refusals.removeAll { $0 == refusal }
             offers[unit.name]?.isAsked = true
             offers[unit.name]?.problem = nil
-        case .skip: refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
+        case .skip:
+            refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
+            let skipped = refusal(of: order.image, in: unit.settings.stack)
+            if let index = refusals.firstIndex(where: { $0 == skipped }) { refusals[index].isSkipped = true }
         case .back: fail(unit.name, because: "\(order.who) rolled it back", isSure: true, known: tasks, at: nil)
         }
         return true
@@ -133,8 +136,9 @@ extension ImageUpdateState {
             tell("\(unit) \(outcome)", next: next, at: now, isUrgent: true)
         } else if let failure = run.failure {
             let refusal = refusal(of: run.offer.image, in: run.stack)
+            let ending = refusal?.failed == nil ? "undone" : "refused"
             outcome =
-                "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the previous image is running"
+                "\(change) was \(refusal == nil ? "interrupted" : ending) (\(failure)); the previous image is running"
             if refusal?.failed != nil, refusal?.reason == failure {
                 tell("\(unit) \(outcome)", next: "trivet update \(unit)", at: now, isUrgent: run.isOwn)
             }

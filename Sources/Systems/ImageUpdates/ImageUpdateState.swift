@@ -20,6 +20,8 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         /// The reason why the update could not start.
         package var problem: String?
         package var problemAt: Date?
+        /// Whether this image took the place of another one that was still waiting.
+        var isReplacement: Bool?
 
         package var link: String? { new?.link(from: old) }
 
@@ -39,6 +41,8 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         package var reason: String
         /// The time at which the image failed, or nil if the operator rejected it.
         package var failed: Date?
+        /// Whether the operator skipped the image, which lets a lower tag be offered.
+        package var isSkipped: Bool?
     }
 
     package enum Topic: Sendable, Equatable, Codable {
@@ -88,7 +92,24 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
     package mutating func see(_ image: String, for unit: UpdateUnit, now: Date) {
         guard ImageReference(image).digest != ImageReference(unit.image).digest else { return offers[unit.name] = nil }
         guard offer(for: unit)?.image != image else { return }
-        offers[unit.name] = Offer(from: unit.image, image: image, since: now)
+        var next = Offer(from: unit.image, image: image, since: now)
+        if waitingOffer(for: unit) != nil { next.isReplacement = true }
+        offers[unit.name] = next
+    }
+
+    /// Returns the waiting image if a newer one must not replace it. The first replacement is allowed, because it may
+    /// correct a bad release. Further ones would keep an image that is rebuilt daily waiting forever.
+    package func heldOffer(for unit: UpdateUnit, now: Date) -> Offer? {
+        let wait = UpdateChoice.wait(for: unit)
+        guard unit.settings.policy == .auto, wait > 0, let waiting = waitingOffer(for: unit),
+            waiting.isReplacement == true
+        else { return nil }
+        return now.timeIntervalSince(waiting.since) < wait + UpdateChoice.Timeouts.heldOffer ? waiting : nil
+    }
+
+    private func waitingOffer(for unit: UpdateUnit) -> Offer? {
+        guard let found = offer(for: unit), refusal(of: found.image, in: unit.settings.stack) == nil else { return nil }
+        return found
     }
 
     package mutating func refuse(_ image: String, in stack: String, because reason: String, failed: Date? = nil) {

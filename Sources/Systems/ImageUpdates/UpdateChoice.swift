@@ -15,6 +15,10 @@ package struct UpdateChoice: Sendable {
         /// Automatic updates pause if two have failed within this period.
         static let failurePeriod = 12 * 3600.0
         static let youngTask = 600.0
+        /// A task must run this long to count, because a crashing container runs for a moment too.
+        static let startingTask = 10.0
+        /// How long an image stays chosen after its waiting time, so that it can reach its update window.
+        static let heldOffer = 48 * 3600.0
         static let freshPush = 300.0
         /// The maximum age of a usable backup. It exceeds a day, because one night's backup may run later than the
         /// last.
@@ -43,6 +47,11 @@ package struct UpdateChoice: Sendable {
         minute = (Int(now.timeIntervalSince1970) + zone) / 60 % 1440
     }
 
+    /// The seconds between finding a new image and deploying it.
+    static func wait(for unit: UpdateUnit) -> Double {
+        Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : Timeouts.defaultWait))
+    }
+
     package func candidates(among units: [UpdateUnit]) -> [UpdateCandidate] {
         units.compactMap { unit in memory.offer(for: unit).map { UpdateCandidate(unit: unit, offer: $0) } }
     }
@@ -66,12 +75,20 @@ package struct UpdateChoice: Sendable {
     }
 
     /// Records which services have a recently started task.
-    package mutating func noteYoungTasks(in swarm: SwarmView) {
+    ///
+    /// - Parameter lasting: the services that should keep running, as opposed to scheduled jobs.
+    package mutating func noteYoungTasks(in swarm: SwarmView, lasting: [String] = []) {
+        young = serviceNames(in: swarm, startedWithin: Timeouts.youngTask)
+        let starting = serviceNames(in: swarm, startedWithin: Timeouts.startingTask)
+        unsettled += lasting.filter { starting.contains($0) }
+    }
+
+    private func serviceNames(in swarm: SwarmView, startedWithin seconds: Double) -> Set<String> {
         let tasks = swarm.tasks.filter { task in
-            task.isWanted && (0..<Timeouts.youngTask).contains(now.timeIntervalSince1970 - Double(task.since ?? 0))
+            task.isWanted && (0..<seconds).contains(now.timeIntervalSince1970 - Double(task.since ?? 0))
         }
         let services = Set(tasks.map(\.service))
-        young = Set(swarm.services.filter { services.contains($0.id) }.map(\.name))
+        return Set(swarm.services.filter { services.contains($0.id) }.map(\.name))
     }
 
     /// Returns the reason why an update must wait, or nil if it may start now.
@@ -101,9 +118,7 @@ package struct UpdateChoice: Sendable {
         if unit.settings.policy != .auto { return "the service has `update: notify`" }
         if let risk = risk(unit, offer) { return risk }
         if isWithin(unit.isOwn ? Timeouts.retryOfOwnImage : Timeouts.retry, offer.problemAt) { return offer.problem }
-        let left =
-            Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : Timeouts.defaultWait))
-            - max(0, now.timeIntervalSince(offer.since))
+        let left = Self.wait(for: unit) - max(0, now.timeIntervalSince(offer.since))
         if left > 0 { return "the waiting time for the new image ends in \(Age.text(Int(clamping: left)))" }
         let waitsForNight = unit.stopsFirst && !unit.isOwn
         let window = unit.settings.rule.window ?? (waitsForNight ? Self.nightWindow : .whole)

@@ -168,12 +168,20 @@ enum AlertmanagerFile {
     /// The notification templates. Each text is truncated separately, because Telegram always rejects a message that is
     /// cut off inside an HTML tag.
     static let messages = #"""
-        {{ define "trivet.telegram" -}}
-        {{ range $i, $a := .Alerts.Firing }}{{ if lt $i 8 }}{{ if eq .Labels.severity "critical" }}🔴{{ else if eq .Labels.severity "news" }}🔵{{ else }}🟠{{ end }} <b>{{ printf "%.150s" .Annotations.summary }}</b>
+        {{ define "trivet.firing" }}{{ if eq .Labels.severity "critical" }}🔴{{ else if eq .Labels.severity "news" }}🔵{{ else }}🟠{{ end }} <b>{{ printf "%.150s" .Annotations.summary }}</b>
         <code>{{ printf "%.120s" .Annotations.next }}</code>
-        {{ end }}{{ end }}{{ if gt (len .Alerts.Firing) 8 }}and {{ len (slice .Alerts.Firing 8) }} more: <code>trivet {{ if eq .CommonLabels.severity "news" }}update{{ else }}alerts{{ end }}</code>
-        {{ end }}{{ range $i, $a := .Alerts.Resolved }}{{ if lt $i 8 }}🟢 resolved after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ printf "%.100s" .Annotations.summary }}
-        {{ end }}{{ end }}{{- end }}
+        {{ end }}
+        {{ define "trivet.telegram" -}}
+        {{/* Alerts that began within a minute of the last change come first. The length of $shown counts alerts. */ -}}
+        {{ $shown := "" }}{{ $last := (index .Alerts 0).StartsAt -}}
+        {{ range .Alerts.Firing }}{{ if .StartsAt.After $last }}{{ $last = .StartsAt }}{{ end }}{{ end -}}
+        {{ range .Alerts.Resolved }}{{ if .EndsAt.After $last }}{{ $last = .EndsAt }}{{ end }}{{ end -}}
+        {{ range .Alerts.Firing }}{{ if and (lt (len $shown) 8) (le ($last.Sub .StartsAt).Minutes 1.0) }}{{ $shown = print $shown "x" }}{{ template "trivet.firing" . }}{{ end }}{{ end -}}
+        {{ range $i, $a := .Alerts.Resolved }}{{ if lt $i 8 }}🟢 resolved after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ printf "%.100s" .Annotations.summary }}
+        {{ end }}{{ end -}}
+        {{ range .Alerts.Firing }}{{ if and (lt (len $shown) 8) (gt ($last.Sub .StartsAt).Minutes 1.0) }}{{ $shown = print $shown "x" }}still firing: {{ template "trivet.firing" . }}{{ end }}{{ end -}}
+        {{ if gt (len .Alerts.Firing) 8 }}and {{ len (slice .Alerts.Firing 8) }} more: <code>trivet {{ if eq .CommonLabels.severity "news" }}update{{ else }}alerts{{ end }}</code>
+        {{ end }}{{- end }}
         {{ define "trivet.subject" }}{{ range $i, $a := .Alerts }}{{ if eq $i 0 }}{{ if eq .Status "resolved" }}resolved: {{ end }}{{ .Annotations.summary }}{{ end }}{{ end }}{{ if gt (len .Alerts) 1 }} and {{ len (slice .Alerts 1) }} more{{ end }}{{ end }}
         {{ define "trivet.text" }}{{ range .Alerts.Firing }}{{ .Annotations.summary }}
           {{ .Annotations.next }}

@@ -133,6 +133,7 @@ groups:
     # Other alerts cover tasks that never started, for example because the image is missing. The threshold is 3.5
     # because Prometheus extrapolates three crashes to 3.2.
     expr: max by (stack, service) (increase(trivet_service_task_crashes_total[15m])) > 3.5 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
+    keep_firing_for: 5m
     labels: { severity: warning, follows: host }
     annotations:
       summary: "{{ $labels.service }} crashed {{ $value | printf \"%.0f\" }} times in 15 minutes"
