@@ -1,3 +1,4 @@
+package import Platform
 package import Systems
 
 package enum ConsoleAPI {
@@ -25,6 +26,13 @@ package enum ConsoleAPI {
         .post,
         "/v1/console/visitors/:session/leave/everywhere"
     )
+    /// Returns the reports for one page. With `local=true`, the agent does not fall back on its peers.
+    package static let details = AgentRoute<NoContent, ConsoleDetails>(.get, "/v1/console/details")
+
+    package static func request(for selection: ConsoleDetails.Selection) -> AgentRoute<NoContent, ConsoleDetails> {
+        let reports: String = selection.reports.map(\.rawValue).joined(separator: ",")
+        return details.query("service", selection.service).query("reports", reports)
+    }
 }
 
 /// A request to invite a person to the web console.

@@ -171,6 +171,15 @@ struct ConsoleSessionsTests {
         #expect(one.rounds == ["ann": 1])
     }
 
+    @Test func `the hosted console may run a job and approve an update, but may pass no other option`() {
+        let allowed = ["jobs --run -- clean", "update --now --approval 1f -- site_web"]
+        let refused = ["jobs --run -- -h", "update --now --yes -- site_web", "update --now --approval -y -- site_web"]
+        for line in allowed + refused {
+            let words: [String] = line.split(separator: " ").map { String($0) }
+            #expect(ConsoleCommandRequest(session: "", words: words).isAllowed == allowed.contains(line), "\(line)")
+        }
+    }
+
     @Test(arguments: [
         (["service", "restart", "--", "site_web"], true), (["service", "scale", "--", "site_web", "3"], true),
         (["service", "restart", "--", "--estate"], false), (["host", "reboot", "--", "merlin"], false),

@@ -5,7 +5,7 @@ import Testing
 
 /// The console as people open it, in a browser.
 extension EndToEnd.Operating {
-    private func browse(_ lab: TestLab, _ verb: String, _ arguments: String...) async throws {
+    func browse(_ lab: TestLab, _ verb: String, _ arguments: String...) async throws {
         let ended = try await lab.during(
             "console",
             "--port",

@@ -89,7 +89,10 @@ struct LogReaderTests {
 
     @Test func `a page hears the newest lines, and goes on without being behind`() async throws {
         let (agent, heard) = (Agent { path in path.contains("follow=1") ? [] : Self.tasks }, Shelf())
-        try await LogReader.live("container=c1", agent.ask, heard.add)
+        let reader = LogReader(LogRange(tail: 200), isLive: true)
+        let hear: LogReader.LineHandler = heard.add
+        for line in try await reader.past(of: [.container("c1")], agent.ask) { await hear(line) }
+        try await reader.follow([.container("c1")], agent.ask, hear)
         #expect(heard.texts == ["old", "ended", "new", "newest"])
         #expect(agent.paths.last?.contains("&live=true&tail=200") == true)
     }

@@ -6,17 +6,21 @@ import Hosts
 import Hummingbird
 import NIOCore
 import Planning
+import Platform
 import ServiceLifecycle
 import Systems
 
-/// Handles logins and permissions for the web console on this host.
-struct ConsolePart: AgentPart {
+/// Handles logins, permissions and reports for the web console on this host.
+struct ConsolePart: AgentPart, StatusContributor {
     let system = ConsoleSystem.name
     let peerPostPaths: Set<String> = [ConsoleAPI.sharePeople.path, ConsoleAPI.order.path]
     private let sessions: ConsoleSessions?
     private let orders: ConsoleCommandRunner
+    private let context: AgentContext
+    private let receiverCache = FileCache<Bool?>()
 
     init(_ context: AgentContext) {
+        self.context = context
         let settings = context.settings
         orders = ConsoleCommandRunner(settings: settings, peers: context.peers, table: context.table)
         guard let name = settings.wayIn?.consoleName, let key = HostFile.text(ConsoleSystem.key) else {
@@ -37,7 +41,20 @@ struct ConsolePart: AgentPart {
 
     var services: [any Service] { sessions.map { [$0.people] } ?? [] }
 
+    func contribute(to status: inout HostStatus) {
+        let path = MonitoringSystem.alertmanagerSettings
+        let hasReceiver: Bool? = receiverCache.value(of: path) {
+            HostFile.text(path).map { MonitoringSystem.hasReceiver(in: $0) }
+        }
+        status.safeguards = Safeguards(
+            hasBackups: FileStamp(BackupsSystem.settings) != nil,
+            hasMonitoring: context.settings.alertmanagers != nil,
+            hasReceiver: hasReceiver
+        )
+    }
+
     func addRoutes(to router: Router<BasicRequestContext>) {
+        ConsoleDetailsReader(context: context).addRoute(to: router)
         guard let sessions else { return }
         router.serve(ConsoleAPI.people) { _ in await sessions.people.content }
         router.accept(ConsoleAPI.sharePeople) { call in
@@ -63,6 +80,7 @@ struct ConsolePart: AgentPart {
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         guard let sessions else { return }
+        ConsoleDetailsReader(context: context).addRoute(to: router)
         router.serve(ConsoleAPI.challenge) { _ in sessions.challenge() }
         router.accept(ConsoleAPI.checkLink) { call in
             let link = try await call.body()
@@ -108,6 +126,10 @@ struct ConsolePart: AgentPart {
                     "this session is not allowed to run this command",
                     isPlainText: true
                 )
+            }
+            // The other commands record their own events.
+            if order.words.first == "jobs", !order.isPassedOn {
+                await context.journal.note(who: visitor.person, what: "trivet jobs --run", subject: order.words[3])
             }
             return try await orders.perform(order, as: visitor.person)
         }

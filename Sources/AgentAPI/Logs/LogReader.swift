@@ -25,14 +25,6 @@ package final class LogReader: Sendable {
         self.isLive = isLive
     }
 
-    /// Streams the last 200 lines of one log and then its new lines, for the console's log page.
-    package static func live(_ query: String, _ ask: @escaping Fetch, _ onLine: @escaping LineHandler) async throws {
-        let reader = LogReader(LogRange(tail: 200), isLive: true)
-        let target = LogTarget(query: query)
-        for line in try await reader.past(of: [target], ask) { await onLine(line) }
-        try await reader.follow([target], ask, onLine)
-    }
-
     /// Returns the existing lines of all logs, oldest first, followed by any messages from Docker and the agents.
     ///
     /// - Throws: the first error, if no log can be read.

@@ -105,9 +105,9 @@ private struct EstateSource: ConsoleSource {
         try await view.withAny(fallback: true) { try await $0.text(at: target) }
     }
 
-    func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws {
+    func withLogs(_ body: @escaping @Sendable (@escaping LogFetch) async throws -> Void) async throws {
         // There is no fallback, because another host cannot continue a partly sent log.
-        try await view.withAny(fallback: false) { try await LogReader.live(target, $0.log, hear) }
+        try await view.withAny(fallback: false) { try await body($0.log) }
     }
 
     func command(_ words: [String]) -> Command? { own(words) }

@@ -43,6 +43,8 @@ struct UpdateCommand: AsyncParsableCommand {
         @Flag(help: "Check the registries for new images first.") var check = false
         @Flag(help: "Update the stack or service now, and wait for the result.") var now = false
         @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+        /// The console passes an ``UpdateStatus/approvalCode`` here in place of `--yes`.
+        @Option(help: .hidden) var approval: String?
         @Option(help: "Choose the output format.") var format = OutputFormat.text
 
         func validate() throws {
@@ -50,8 +52,9 @@ struct UpdateCommand: AsyncParsableCommand {
         }
 
         func run() async throws {
-            let units = try await UpdateClient.with(estate.context(assumeYes: yes)) { client in
+            let units = try await UpdateClient.with(estate.context(assumeYes: yes || approval != nil)) { client in
                 var units = try await client.units(name, checks: check || now)
+                if let approval { for unit in units { try unit.checkApproval(approval) } }
                 for index in units.indices where now { units[index] = try await client.take(units[index]) }
                 return units
             }

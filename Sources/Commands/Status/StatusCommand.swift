@@ -49,7 +49,8 @@ enum StatusText {
         var parts = ["\(status.estate): \(verdict)"]
         parts += status.verdict.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
         var shown = Set(status.verdict.problems)
-        let notes = (status.notes + closed.map(\.text)).filter { shown.insert($0).inserted }
+        let warnings: [String] = status.notes + closed.map(\.text) + status.missingSafeguards
+        let notes = warnings.filter { shown.insert($0).inserted }
         parts += notes.map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
         parts += next(status).map { "  next: \($0)" }
         parts.append("")

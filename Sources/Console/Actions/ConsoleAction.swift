@@ -9,6 +9,7 @@ import Systems
 enum ConsoleAction: String, CaseIterable, Sendable {
     case restart, pause, resume, scale, move
     case update, skip, back
+    case run
     case save, restore
     case drain, reboot
     case takeBack = "take-back"
@@ -16,13 +17,15 @@ enum ConsoleAction: String, CaseIterable, Sendable {
     /// Returns the command-line arguments that perform the action.
     ///
     /// - Parameters:
-    ///   - answer: the user's input for the action's ``question``.
+    ///   - answer: the user's input for the action's ``question``, or the approval code of a risky update.
     ///   - isAgreed: whether the user has confirmed. If false, the command only shows its plan.
     func words(_ subject: String, _ answer: String, isAgreed: Bool = true) -> [String] {
         switch self {
         case .restart, .pause, .resume: ["service", rawValue, "--", subject]
         case .scale, .move: ["service", rawValue, "--", subject, answer]
-        case .update: ["update", "--now", "--", subject]
+        case .update where answer.isEmpty: ["update", "--now", "--", subject]
+        case .update: ["update", "--now", "--approval", answer, "--", subject]
+        case .run: ["jobs", "--run", "--", subject]
         case .skip, .back: ["update", rawValue, "--", subject]
         case .save: ["backup", "run", "--", subject]
         case .drain, .reboot: ["host", rawValue, "--", subject]
@@ -39,6 +42,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .restore: "trivet restore \(subject)" + (answer.isEmpty ? "" : " --at \(answer)")
         // The request itself keeps the alias `back`, which agents of all versions accept.
         case .back: "trivet update rollback \(subject)"
+        case .update: "trivet update --now \(subject)"
         default: "trivet " + words(subject, answer).filter { $0 != "--" }.joined(separator: " ")
         }
     }
@@ -53,6 +57,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .update: "Update now"
         case .skip: "Skip update"
         case .back: "Roll back"
+        case .run: "Run now"
         case .save: "Back up now"
         case .restore: "Restore"
         case .drain: "Drain"
@@ -70,9 +75,11 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .resume: "The paused service starts again."
         case .scale: "The service runs this many tasks until the next apply. To stop it, pause it instead."
         case .move: "The service's tasks move to the selected host. If that host fails, they move again."
-        case .update: "The service is updated to the new image now. If the update fails, it is rolled back."
+        case .update:
+            "The service is updated to the new image now. If the update fails, the previous image returns, but changes to the data remain."
         case .skip: "This image is skipped permanently. Later images are still used."
         case .back: "The service returns to its previous image, and the newer one is skipped. Its data does not change."
+        case .run: "The job runs now, outside its schedule."
         case .save: "A host backs up this item now, outside the schedule."
         case .drain: "The host's tasks move to other hosts. No tasks start on it until you resume it."
         case .reboot:
@@ -98,7 +105,18 @@ enum ConsoleAction: String, CaseIterable, Sendable {
     }
 
     /// Whether the action affects only a service. The console on the hosts allows only these actions.
-    private var isOfService: Bool { [.restart, .pause, .resume, .scale, .move, .update, .skip, .back].contains(self) }
+    private var isOfService: Bool {
+        [.restart, .pause, .resume, .scale, .move, .update, .skip, .back, .run].contains(self)
+    }
+
+    /// The reports that the action's confirmation page needs.
+    var needs: ConsoleDetails.Selection? {
+        switch self {
+        case .run: ConsoleDetails.Selection([.jobs])
+        case .update: ConsoleDetails.Selection([.updates])
+        default: nil
+        }
+    }
 
     /// Whether the action shows a plan that the user must confirm.
     var hasPlan: Bool { self == .restore }
@@ -120,7 +138,9 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             case .move: hasOthers && (answer.isEmpty || snapshot.status.hosts.contains { $0.name == answer })
             default: service.paused == nil
             }
+        case .run: return snapshot.details.jobs?.contains { $0.name == subject } ?? false
         case .update, .skip, .back:
+            guard answer.isEmpty || ConsoleUsers.isPlain(answer) else { return false }
             guard let images = snapshot.status.services.first(where: { $0.name == subject })?.images else {
                 return false
             }
@@ -138,6 +158,12 @@ enum ConsoleAction: String, CaseIterable, Sendable {
 
     func address(_ subject: String) -> String { "/do/\(rawValue)?on=\(Escape.url(subject))" }
     func link(_ subject: String) -> HTML { "<a class=\"button\" href=\"\(address(subject))\">\(title)</a>" }
+
+    /// Renders the buttons of those actions that the user may run now.
+    static func links(_ actions: [ConsoleAction], _ subject: String, _ snapshot: Snapshot) -> HTML {
+        let buttons: [HTML] = actions.filter { $0.isPossible(subject, "", snapshot) }.map { $0.link(subject) }
+        return buttons.isEmpty ? "" : "<div class=\"buttons\">\(buttons)</div>"
+    }
 }
 
 /// The state and output of a command that a console button started, or of its dry run.

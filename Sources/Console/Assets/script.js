@@ -2,11 +2,15 @@
 // Pages render without this script, which keeps them up to date. When the event stream reports a change, it fetches the
 // page again and patches the DOM.
 const log = document.querySelector("[data-log]");
+const logForm = document.querySelector(".log form"), logState = document.querySelector("[data-log-state]");
 const state = document.querySelector(".state");
 let stream, heard = Date.now();
 
 function renew(old, fresh) {
-  if (old.hasAttribute("data-log") || (old.localName === "input" && old.type !== "hidden")) return;
+  if (old.matches("[data-log], [data-log-state], input:not([type=hidden])")) return;
+  // A list keeps the user's choice, even if that option has moved or is gone.
+  const choice = old.localName === "select" && old.length ? old.value : null;
+  if (choice !== null && ![...fresh.options].some((option) => option.value === choice)) return;
   for (const { name } of [...old.attributes]) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   const present = [...old.childNodes], wanted = [...fresh.childNodes];
@@ -18,6 +22,7 @@ function renew(old, fresh) {
     else if (there.data !== node.data) there.data = node.data;
   });
   present.slice(wanted.length).forEach((node) => node.remove());
+  if (choice !== null && old.value !== choice) old.value = choice;
 }
 
 // Only one fetch runs at a time. A change during a fetch triggers another one afterwards.
@@ -38,8 +43,11 @@ async function refresh() {
       const page = new DOMParser().parseFromString(await answer.text(), "text/html");
       arrange(page);
       document.title = page.title;
+      const tasks = logForm?.dataset.tasks;
       renew(document.querySelector("main"), page.querySelector("main"));
       renew(state, page.querySelector(".state"));
+      // An open log does not know the replica numbers of tasks that start later.
+      if (logForm?.elements.replica.value && tasks !== logForm.dataset.tasks) follow();
     }
   } catch {
     // The next event retries. Until then, the page shows the age of its data.
@@ -68,6 +76,8 @@ function arrange(page) {
     for (const row of table.tBodies[0].rows) row.hidden = row.matches(".stack") ? Boolean(sign || word) : !(row.textContent + (row.querySelector("a")?.getAttribute("href") ?? "")).toLowerCase().includes(word);
     for (const head of table.querySelectorAll("thead th")) {
       head.tabIndex = 0;
+      // On a phone, each cell shows its column's name.
+      for (const row of rows) row.cells[head.cellIndex]?.setAttribute("data-label", head.textContent);
       head.ariaSort = sign && head.cellIndex === column ? (sign > 0 ? "ascending" : "descending") : null;
     }
   });
@@ -155,22 +165,63 @@ function lines(event) {
     while (time && before?.time > time) before = before.previousElementSibling;
     if (before) before.after(row); else log.prepend(row);
   }
-  while (log.childElementCount > 3000) log.firstElementChild.remove();
+  while (log.childElementCount > 3500) log.firstElementChild.remove();
   if (atEnd) log.scrollTop = log.scrollHeight;
+  showLogState();
 }
+
+let logNotice = "";
+function showLogState(notice = logNotice) {
+  logNotice = notice;
+  const lack = log.childElementCount ? "No lines match the filter." : "There are no log lines for this selection.";
+  logState.textContent = notice || (log.querySelector("div:not([hidden])") ? "" : lack);
+}
+
+function logQuery() {
+  const query = new URLSearchParams([...new FormData(logForm)].filter(([, value]) => value));
+  for (const name of ["from", "until"]) if (query.has(name)) query.set(name, new Date(query.get(name)).toJSON());
+  return "?" + query;
+}
+logForm?.addEventListener("change", ({ target }) => {
+  // A period and exact times replace each other.
+  const { since, from, until } = logForm.elements;
+  if (target === since) from.value = until.value = "";
+  if (target === from || target === until) since.value = "";
+  follow();
+});
+// Submitting the form would end the event stream, and would show a failure in place of the page.
+logForm?.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  showLogState("Preparing the download …");
+  try {
+    const answer = await fetch("/log" + logQuery());
+    if (!answer.ok) throw new Error(answer.status === 401 ? "Reload the page to log in." : await answer.text());
+    const href = URL.createObjectURL(await answer.blob());
+    Object.assign(document.createElement("a"), { href, download: log.dataset.log + ".log" }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60000);
+    showLogState("");
+  } catch (problem) {
+    showLogState("The download failed. " + problem.message);
+  }
+});
 
 const filter = document.querySelector(".log input");
 const matches = (row) => row.textContent.toLowerCase().includes(filter.value.toLowerCase());
-filter?.addEventListener("input", () => { for (const row of log.children) row.hidden = !matches(row); });
+filter?.addEventListener("input", () => { for (const row of log.children) row.hidden = !matches(row); showLogState(); });
 
 function follow() {
   stream?.close();
   if (document.hidden) return;
-  if (log) log.textContent = "";
-  const more = log ? "?log=" + encodeURIComponent(log.dataset.log) : shell ? "?terminal=" + location.pathname.split("/").pop() : "";
+  const more = log ? logQuery() : shell ? "?terminal=" + location.pathname.split("/").pop() : "";
   stream = new EventSource("/live" + more);
   stream.addEventListener("change", () => { heard = Date.now(); refresh(); });
-  if (log) stream.addEventListener("lines", lines);
+  if (log) {
+    log.textContent = "";
+    showLogState("Loading …");
+    stream.addEventListener("history", (event) => { log.textContent = logNotice = ""; lines(event); });
+    stream.addEventListener("lines", lines);
+    stream.addEventListener("problem", (event) => showLogState(JSON.parse(event.data)));
+  }
   // EventSource does not reconnect after an HTTP error, such as one from a restarting host, so reconnect here.
   const own = stream;
   stream.addEventListener("error", () => {

@@ -9,6 +9,7 @@ struct ActionPage: Page {
     let action: ConsoleAction
     let subject: String
     var command: String { action.command(subject, "") }
+    var needs: ConsoleDetails.Selection? { action.needs }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         guard action.isPossible(subject, "", snapshot) else {
@@ -17,8 +18,16 @@ struct ActionPage: Page {
         return """
             <h1>\(action.title) \(subject)</h1>
             <p>\(action.meaning)</p>
-            \(Self.form(action, subject, field(snapshot), action.hasPlan ? "Show what will happen" : action.title))
+            \(confirmation(snapshot))
             """
+    }
+
+    private func confirmation(_ snapshot: Snapshot) -> HTML {
+        let plain = Self.form(action, subject, field(snapshot), action.hasPlan ? "Show what will happen" : action.title)
+        guard action == .update, let update = snapshot.update(of: subject) else { return plain }
+        guard let code = update.approvalCode else { return "\(UpdatesPage.state(update))\(plain)" }
+        let approval: HTML = "<input type=\"hidden\" name=\"answer\" value=\"\(code)\">"
+        return "\(UpdatesPage.state(update))\(Self.form(action, subject, approval, "Update anyway"))"
     }
 
     private func field(_ snapshot: Snapshot) -> HTML {
@@ -64,6 +73,8 @@ struct RunPage: Page {
         case nil: PageText.warning("running")
         case 0: PageText.good("done")
         case ActionRun.declined where run.isPlan: "This will happen:"
+        case ActionRun.declined where run.action == .update:
+            "\(PageText.warning("This update needs your approval.")) <a class=\"button\" href=\"\(run.action.address(run.subject))\">Review it</a>"
         default: PageText.bad("failed")
         }
     }

@@ -3,14 +3,15 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// The page that shows shared storage, volumes and database members.
+/// The page that shows shared storage, volumes, databases and database members.
 struct DataPage: Page {
     static let path = "/data"
     static let title = "Data"
     let command = "trivet volume list"
+    var needs: ConsoleDetails.Selection? { ConsoleDetails.Selection([.databases]) }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
-        "<h1>Data</h1>\(files(snapshot.status.storage, now))\(volumes(snapshot.volumes))\(databases(snapshot.status.database))"
+        "<h1>Data</h1>\(files(snapshot.status.storage, now))\(volumes(snapshot.volumes))\(databases(snapshot))"
     }
 
     private func files(_ storage: StorageStatus?, _ now: Date) -> HTML {
@@ -49,8 +50,17 @@ struct DataPage: Page {
             """
     }
 
-    private func databases(_ database: DatabaseStatus?) -> HTML {
-        guard let database else { return "" }
+    private func sizes(_ databases: [DatabaseSize]?) -> HTML {
+        guard let databases else { return PageText.unavailable("Database") }
+        guard !databases.isEmpty else { return "<p>There are no databases yet.</p>" }
+        let rows = databases.map { one -> HTML in
+            "<tr><td>\(one.name)</td><td>\(one.tables)</td><td data-n=\"\(one.bytes)\">\(ByteCount.text(one.bytes))</td></tr>"
+        }
+        return Table.render(["Database", "Tables", "Size"], rows)
+    }
+
+    private func databases(_ snapshot: Snapshot) -> HTML {
+        guard let database = snapshot.status.database else { return "" }
         let rows = database.members.map { member -> HTML in
             let words = member.state?.words(engine: database.engine) ?? "no report from its host"
             let isWell = member.state?.isSynced ?? false
@@ -60,6 +70,7 @@ struct DataPage: Page {
         }
         return """
             <h2>Databases</h2>\(database.problems.map { "<p>\(PageText.bad($0))</p>" as HTML })
+            \(sizes(snapshot.details.databases))<h2>Database members</h2>
             <table><thead><tr><th scope="col">Member</th><th scope="col">State</th><th scope="col">Role</th></tr></thead><tbody>\(rows)</tbody></table>
             """
     }

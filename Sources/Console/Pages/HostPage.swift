@@ -41,11 +41,11 @@ struct HostPage: Page {
             let seconds = container.since.map { Int(now.timeIntervalSince($0)) }
             return """
                 <tr><td><a href="/services/\(service.isEmpty ? container.id : service)">\(container.title)</a></td>\
-                <td>\(container.health?.name ?? container.state.name)</td><td class="num" data-n="\(seconds ?? 0)">\(seconds.map(PageText.age) ?? "")</td></tr>
+                <td>\(container.health?.name ?? container.state.name)</td>\(Table.usage(of: [container], snapshot))<td class="num" data-n="\(seconds ?? 0)">\(seconds.map(PageText.age) ?? "")</td></tr>
                 """
         }
         return """
-            <table><thead><tr><th scope="col">Container</th><th scope="col">State</th><th scope="col" class="num">Age</th></tr></thead><tbody>\(rows)</tbody></table>
+            <table><thead><tr><th scope="col">Container</th><th scope="col">State</th>\(Table.usageHeads)<th scope="col" class="num">Age</th></tr></thead><tbody>\(rows)</tbody></table>
             """
     }
 

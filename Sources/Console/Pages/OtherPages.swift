@@ -1,4 +1,3 @@
-import Escaping
 import FoundationEssentials
 import Planning
 import Platform
@@ -14,17 +13,19 @@ struct HostsPage: Page {
         let rows = snapshot.status.hosts.map { host -> HTML in
             let condition = host.problem.map(PageText.warning) ?? PageText.good("online")
             let state = host.answered ? condition : PageText.bad("does not respond")
+            let usage = Table.usage(of: snapshot.containers.filter { $0.host == host.name }, snapshot)
             let up = host.uptime.map(PageText.age) ?? ""
             let load = host.load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? ""
             return """
                 <tr><td><a href="/hosts/\(host.name)">\(host.name)</a></td><td>\(state)</td><td class="wide">\(host.address)</td><td class="num">\(host.containersRunning ?? 0)</td>\
-                <td class="num">\(load)</td><td class="num wide" data-n="\(host.uptime ?? 0)">\(up)</td><td class="wide soft">\(host.release ?? "")</td></tr>
+                \(usage)<td class="num">\(load)</td><td class="num wide" data-n="\(host.uptime ?? 0)">\(up)</td><td class="wide soft">\(host.release ?? "")</td></tr>
                 """
         }
         return """
             <h1>Hosts</h1>
             <table><thead><tr><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="wide">Address</th><th scope="col" class="num">Containers</th>\
-            <th scope="col" class="num">Load</th><th scope="col" class="num wide">Up</th><th scope="col" class="wide">Debian</th></tr></thead><tbody>\(rows)</tbody></table>
+            \(Table.usageHeads)<th scope="col" class="num">Load</th><th scope="col" class="num wide">Up</th><th scope="col" class="wide">Debian</th></tr></thead><tbody>\(rows)</tbody></table>
+            <p class="soft">CPU and memory are the totals of the containers. One fully used core is 100 %.</p>
             """
     }
 }
@@ -34,6 +35,7 @@ struct RoutesPage: Page {
     static let path = "/routes"
     static let title = "Routes"
     let command = "trivet routes"
+    var needs: ConsoleDetails.Selection? { ConsoleDetails.Selection([.edges]) }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         guard !snapshot.status.routes.isEmpty else {
@@ -42,10 +44,13 @@ struct RoutesPage: Page {
                 <p>No stack has a route yet. Add <code>routes: { weather.example: web:80 }</code> to a stack, then run <code>trivet apply</code>.</p>
                 """
         }
-        let rows = snapshot.status.routes.map { Self.row($0, snapshot, "<td>\(Self.service($0.service))</td>") }
+        let rows = snapshot.status.routes.map { route -> HTML in
+            let validity = certificate(of: route.host, snapshot, now)
+            return Self.row(route, snapshot, "<td>\(PageText.service(route.service))</td><td>\(validity)</td>")
+        }
         return """
             <h1>Routes</h1>
-            <table><thead><tr><th scope="col">Site</th><th scope="col">Service</th><th scope="col">Healthy tasks</th></tr></thead>
+            <table><thead><tr><th scope="col">Site</th><th scope="col">Service</th><th scope="col">Certificate</th><th scope="col">Healthy tasks</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
     }
@@ -62,7 +67,14 @@ struct RoutesPage: Page {
         return "<tr><td>\(link(route.host, snapshot))</td>\(more)<td>\(state)</td></tr>"
     }
 
-    private static func service(_ name: String) -> HTML { "<a href=\"/services/\(Escape.url(name))\">\(name)</a>" }
+    /// Describes the certificate of a name. If the hosts have different ones, it takes the one that expires first.
+    private func certificate(of name: String, _ snapshot: Snapshot, _ now: Date) -> HTML {
+        guard let edges = snapshot.details.edges else { return "<span class=\"off\">unknown</span>" }
+        let own: [EdgeStatus.Certificate] = edges.flatMap(\.certificates).filter { $0.name == name }
+        guard let end = own.map(\.until).min() else { return "<span class=\"off\">none on the hosts</span>" }
+        guard end > now else { return PageText.bad("expired \(PageText.ago(end, now))") }
+        return PageText.good("valid for \(PageText.age(Int(end.timeIntervalSince(now))))")
+    }
 }
 
 /// The page that lists firing alerts, watches and silences.
@@ -111,12 +123,10 @@ struct EventsPage: Page {
     }
 
     static func row(_ event: JournalEntry) -> HTML {
-        let who = event.who == "agent" ? "" : " by \(event.who)"
+        let who = event.who == "agent" ? "" : " by \(event.who) on \(event.host)"
         let detail = event.detail.isEmpty ? "" : ": \(event.detail)"
-        // The date and time are cut out of a string such as `2026-12-23T05:31:07Z`.
-        let time = event.time.ISO8601Format()
         return """
-            <li><time datetime="\(time)">\(String(time.prefix(10))) \(String(time.dropFirst(11).prefix(5))) UTC</time>\
+            <li>\(PageText.time(event.time))\
             <span><b>\(event.subject)</b> \(event.what)\(who)\(detail)</span></li>
             """
     }

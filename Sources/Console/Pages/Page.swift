@@ -10,6 +10,12 @@ protocol Page: Sendable {
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML
     /// The equivalent command line, which the footer shows.
     var command: String { get }
+    /// The reports that the page needs in addition to the snapshot.
+    var needs: ConsoleDetails.Selection? { get }
+}
+
+extension Page {
+    var needs: ConsoleDetails.Selection? { nil }
 }
 
 /// The layout shared by all pages: the head, the navigation bar and the footer.
@@ -17,7 +23,7 @@ enum Frame {
     /// The pages in the menu. Adding a page here also registers its route.
     static let pages: [any Page] = [
         StatusPage(), ServicesPage(), HostsPage(), RoutesPage(), DataPage(), BackupsPage(), AlertsPage(), EventsPage(),
-        TerminalsPage(), MetricsPage(),
+        TerminalsPage(), MetricsPage(), JobsPage(), UpdatesPage(),
     ]
 
     static func render(_ page: some Page, _ snapshot: Snapshot, now: Date) -> HTML {

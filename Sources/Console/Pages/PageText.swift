@@ -17,6 +17,27 @@ enum PageText {
 
     static func ago(_ date: Date, _ now: Date) -> String { "\(age(Int(now.timeIntervalSince(date)))) ago" }
 
+    /// Renders a time in UTC. The browser's script converts it to the user's time zone.
+    static func time(_ date: Date) -> HTML {
+        // The date and time are cut out of a string such as `2026-12-23T05:31:07Z`.
+        let text = date.ISO8601Format()
+        return
+            "<time datetime=\"\(text)\">\(String(text.prefix(10))) \(String(text.dropFirst(11).prefix(5))) UTC</time>"
+    }
+
+    /// Renders a message that was written for the terminal, in which backticks enclose code.
+    static func withCode(_ text: String) -> [HTML] {
+        text.splitBytes(at: "`", keepingEmpty: true).enumerated().map { index, piece -> HTML in
+            index.isMultiple(of: 2) ? "\(piece)" : "<code>\(piece)</code>"
+        }
+    }
+
+    static func service(_ name: String) -> HTML { "<a href=\"/services/\(Escape.url(name))\">\(name)</a>" }
+
+    static func unavailable(_ topic: String) -> HTML {
+        "<p>\(topic) information is unavailable right now. After an upgrade, run <code>trivet apply</code>.</p>"
+    }
+
     static func gibibytes(_ bytes: Int) -> String { "\(Double(bytes / 107_374_182) / 10)" }
 
     static func count(_ count: Int, _ thing: String) -> String { "\(count) \(thing)\(count == 1 ? "" : "s")" }

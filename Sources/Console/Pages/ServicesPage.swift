@@ -1,5 +1,4 @@
 import Engines
-import Escaping
 import Estate
 import FoundationEssentials
 import Platform
@@ -18,12 +17,12 @@ struct ServicesPage: Page {
         let rows = single.map { container -> HTML in
             """
             <tr><td><a href="/services/\(container.id)">\(container.name)</a></td><td>\(container.host)</td>\
-            <td>\(container.state.name)</td><td class="wide soft">\(container.image)</td></tr>
+            <td>\(container.state.name)</td>\(Table.usage(of: [container], snapshot))<td class="wide soft">\(container.image)</td></tr>
             """
         }
         let others: HTML = """
             <h2>Standalone containers</h2>
-            <table><thead><tr><th>Container</th><th>Host</th><th>State</th><th class="wide">Image</th></tr></thead>
+            <table><thead><tr><th>Container</th><th>Host</th><th>State</th>\(Table.usageHeads)<th class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
         return "<h1>Services</h1>\(Self.table(snapshot))\(single.isEmpty ? "" : others)"
@@ -31,7 +30,8 @@ struct ServicesPage: Page {
 
     /// Renders the table of services, with a dot for each host on which a service runs.
     ///
-    /// - Parameter limit: the maximum number of services. Those with missing tasks take priority.
+    /// - Parameter limit: the maximum number of services. Those with missing tasks take priority. A limited table
+    ///   is a summary, which has no room for the CPU and memory columns.
     static func table(_ snapshot: Snapshot, atMost limit: Int = .max) -> HTML {
         let hosts = snapshot.status.hosts.map(\.name)
         var services = snapshot.status.services
@@ -46,21 +46,25 @@ struct ServicesPage: Page {
         let running = Dictionary(grouping: snapshot.containers.filter { $0.state == .running }) {
             [$0.stack, $0.service]
         }
+        let hasUsage = limit == .max
+        let usageHeads: HTML = hasUsage ? Table.usageHeads : ""
+        var columns: Int = hosts.count + (hasUsage ? 5 : 3)
+        if snapshot.day != nil { columns += 1 }
         let stacks = Dictionary(grouping: services, by: \.stack).sorted { $0.key < $1.key }
         let rows = stacks.map { stack, services -> HTML in
-            let own = services.map { row($0, hosts, running[[stack, $0.service]] ?? [], snapshot) }
+            let own = services.map { row($0, hosts, running[[stack, $0.service]] ?? [], snapshot, hasUsage: hasUsage) }
             let name = stack.isEmpty ? "without a stack" : stack
             return
-                "<tr class=\"stack\"><td colspan=\"\(hosts.count + (snapshot.day == nil ? 3 : 4))\">\(name)</td></tr>\(own)"
+                "<tr class=\"stack\"><td colspan=\"\(columns)\">\(name)</td></tr>\(own)"
         }
         let hasDay = snapshot.day != nil
-        let heads = hosts.map { "<th class=\"at\" scope=\"col\"><span class=\"wide\">\($0)</span></th>" as HTML }
+        let heads = hosts.map { "<th class=\"at\" scope=\"col\">\($0)</th>" as HTML }
         let note = snapshot.servicesAt.map { then in
             "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(PageText.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
                 as HTML
         }
         return """
-            \(note)<table><thead><tr><th scope="col">Service</th><th scope="col">Running</th>\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
+            \(note)<table><thead><tr><th scope="col">Service</th><th scope="col">Running</th>\(usageHeads)\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
     }
@@ -69,8 +73,10 @@ struct ServicesPage: Page {
         _ service: ServiceStatus,
         _ hosts: [String],
         _ running: [ContainerStatus],
-        _ snapshot: Snapshot
+        _ snapshot: Snapshot,
+        hasUsage: Bool
     ) -> HTML {
+        let usage: HTML = hasUsage ? Table.usage(of: running, snapshot) : ""
         let dots = hosts.map { host -> HTML in
             let count = running.count { $0.host == host }
             let dot: HTML = count == 0 ? "" : "<span title=\"\(PageText.count(count, "task")) on \(host)\">●</span>"
@@ -80,7 +86,7 @@ struct ServicesPage: Page {
             "<td class=\"wide\">\($0.services[service.name].map { Plot.bars($0.ran) })</td>" as HTML
         }
         return """
-            <tr><td><a href="/services/\(service.name)">\(service.service)</a></td><td>\(PageText.runs(service))</td>\(dots)\(day)\
+            <tr><td><a href="/services/\(service.name)">\(service.service)</a></td><td>\(PageText.runs(service))</td>\(usage)\(dots)\(day)\
             <td class="wide soft">\(service.image)\(service.images?.words.map { " \(PageText.warning($0))" as HTML })</td></tr>
             """
     }
@@ -105,6 +111,7 @@ struct ServicePage: Page {
     /// The Swarm service name, or a container ID.
     let name: String
     var command: String { "trivet logs -f \(name)" }
+    var needs: ConsoleDetails.Selection? { ConsoleDetails.Selection([.jobs, .updates], service: name) }
 
     func isThere(_ snapshot: Snapshot) -> Bool {
         snapshot.status.services.contains { $0.name == name } || snapshot.containers.contains { $0.id == name }
@@ -114,6 +121,9 @@ struct ServicePage: Page {
         let service = snapshot.status.services.first { $0.name == name }
         let containers = service.map { snapshot.containers(of: $0) } ?? snapshot.containers.filter { $0.id == name }
         let title = service?.name ?? containers.first?.name ?? name
+        let image: String = service?.image ?? containers.first?.image ?? ""
+        let log = LogPanel(name: name, containers: snapshot.containers.filter { $0.owner == name })
+        let settings: HTML = service == nil ? "" : ServiceSettings(name: name, snapshot: snapshot).html
         let events = snapshot.events.filter { $0.subject == name }.prefix(8).map(EventsPage.row)
         let routes = snapshot.status.routes.filter { $0.service == name }.map { RoutesPage.row($0, snapshot) }
         let rows = containers.sorted { ($0.host, $0.name) < ($1.host, $1.name) }.map { container -> HTML in
@@ -122,30 +132,28 @@ struct ServicePage: Page {
             return """
                 <tr><td>\(container.title)</td><td>\(container.host)</td>\
                 <td>\(container.health == .unhealthy ? PageText.bad(state) : PageText.good(state))</td>\
-                <td class="num wide" data-n="\(Int((snapshot.shares[container.id] ?? 0) * 1000))">\(snapshot.shares[container.id].map(Plot.percent) ?? "")</td>\
-                <td class="num" data-n="\(container.memory ?? 0)">\(container.memory.map(ByteCount.text) ?? "")</td></tr>
+                \(Table.usage(of: [container], snapshot))</tr>
                 """
         }
         return """
             <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == .running }))</div>
             <div class="two"><section>
             <h2>Containers</h2>
-            <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="num wide">Processor</th><th scope="col" class="num">Memory</th></tr></thead><tbody>\(rows)</tbody></table>
-            <div class="log"><header><b>Log</b><input type="search" aria-label="Filter" placeholder="Filter …"></header>
-            <pre data-log="\(name)" role="log" tabindex="0" aria-label="Log"><noscript>The log needs JavaScript. Run this instead: \(command)</noscript></pre></div>
+            <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th>\(Table.usageHeads)</tr></thead><tbody>\(rows)</tbody></table>
+            \(log.html)
             </section><aside>
+            <section><h2>Image</h2><code>\(image)</code></section>
             \(plots(snapshot.day, title, now))
             \(routes.isEmpty ? "" : "<section><h2>Routes</h2><table><tbody>\(routes)</tbody></table></section>" as HTML)
             \(events.isEmpty ? "" : "<section><h2>Events</h2><ol class=\"news\">\(events)</ol></section>" as HTML)
             </aside></div>
+            \(settings)
             """
     }
 
     private func news(_ images: ServiceStatus.Images?) -> HTML {
         guard let images, let new = images.new else { return "" }
-        let link = images.link.flatMap {
-            $0.hasBytePrefix("https://") ? " <a href=\"\($0)\" rel=\"noreferrer\">What changed</a>" as HTML : nil
-        }
+        let link = UpdatesPage.changes(images.link)
         return
             "<p>\(PageText.warning(images.refusal.map { "The image \(new) was refused: \($0)." } ?? "New image: \(new)."))\(link)</p>"
     }

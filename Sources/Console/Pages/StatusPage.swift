@@ -103,17 +103,20 @@ struct StatusPage: Page {
     private func news(_ snapshot: Snapshot) -> [Notice] {
         let alerts = (snapshot.alerts?.alerts ?? []).filter { $0.quiet == nil }
         let problems = snapshot.status.verdict.problems
+        let warnings: [String] = snapshot.status.notes + snapshot.status.missingSafeguards
         return problems.map { problem in
             Notice(text: problem, isBad: true, next: alerts.first { $0.summary == problem }?.next ?? "")
         }
             + alerts.filter { !problems.contains($0.summary) }.map {
                 Notice(text: $0.summary, isBad: $0.severity == "critical", next: $0.next)
-            } + snapshot.status.notes.map { Notice(text: $0, isBad: false) }
+            } + warnings.map { Notice(text: $0, isBad: false) }
     }
 
     private func todo(_ news: [Notice]) -> HTML {
         let rows = news.map { one -> HTML in
-            "<li>\(one.isBad ? PageText.bad(one.text) : PageText.warning(one.text)) <span class=\"soft\">\(PageText.command(one.next))</span></li>"
+            let look: String = one.isBad ? "bad" : "warn"
+            return
+                "<li><span class=\"\(look)\">\(PageText.withCode(one.text))</span> <span class=\"soft\">\(PageText.command(one.next))</span></li>"
         }
         return rows.isEmpty ? "" : "<ul class=\"todo\" aria-label=\"Needs attention\">\(rows)</ul>"
     }

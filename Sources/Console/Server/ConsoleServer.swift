@@ -1,4 +1,3 @@
-import Escaping
 import FoundationEssentials
 import HTTPTypes
 import Hosts
@@ -6,7 +5,11 @@ import Hummingbird
 import Logging
 import NIOCore
 package import Planning
+import Platform
 package import Systems
+
+/// Requests a log from an agent by its path, and passes on each line.
+package typealias LogFetch = @Sendable (String, @escaping @Sendable (LogEntry) async -> Void) async throws -> Void
 
 /// The console's backend, which supplies data for the pages and runs actions.
 package protocol ConsoleSource: Sendable {
@@ -14,10 +17,8 @@ package protocol ConsoleSource: Sendable {
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws
     /// Sends a GET request to an agent, and returns the response body.
     func text(at target: String) async throws -> String
-    /// Streams a log's recent lines, and then follows new ones.
-    ///
-    /// - Parameter target: the query string for the agent, such as `service=site_web`.
-    func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws
+    /// Connects to an agent, and passes the function that reads its logs to `body`.
+    func withLogs(_ body: @escaping @Sendable (@escaping LogFetch) async throws -> Void) async throws
     /// Runs a Trivet command on this estate, and passes each output line to the callback.
     ///
     /// - Returns: the command's exit code.
@@ -44,6 +45,7 @@ struct ConsoleServer: Sendable {
         var runs: [ActionRun] = []
         var terminals: [Terminals.Terminal] = []
         var graphs: [CachedGraphs] = []
+        var details: [ConsoleDetails.Selection: CachedDetails] = [:]
         /// The number of open event streams, by session.
         var streams: [String: Int] = [:]
         /// When a user last had a page open.
@@ -91,7 +93,7 @@ struct ConsoleServer: Sendable {
     }
 
     /// Returns the latest snapshot. After an idle period it first waits up to three seconds for a fresh one.
-    private func current() async -> Snapshot? {
+    func current() async -> Snapshot? {
         let (revision, hasRested) = state.change { state in
             defer { state.lastViewed = .now }
             return (state.revision, state.snapshot == nil || .now - state.lastViewed > .seconds(60))
@@ -118,6 +120,7 @@ struct ConsoleServer: Sendable {
         func change(_ body: @Sendable (inout ActionRun) -> Void) {
             state.change { state in
                 body(&state.runs[number])
+                state.details = [:]
                 state.revision += 1
             }
         }
@@ -158,6 +161,16 @@ struct ConsoleServer: Sendable {
         router.get("services/:name") { request, context in
             try await show(ServicePage(name: try context.parameters.require("name")), to: request)
         }
+        router.get("jobs/:name") { request, context in
+            try await show(JobPage(name: try context.parameters.require("name")), to: request)
+        }
+        router.get("log") { request, _ in try await downloadLog(request) }
+        router.get("live") { request, _ in try await live(request) }
+        addActionRoutes(to: router)
+        if let terminals { addRoutes(of: terminals, to: router) }
+    }
+
+    private func addActionRoutes(to router: Router<ConsoleRequestContext>) {
         router.get("do/:action") { request, context in
             let action = ConsoleAction(rawValue: try context.parameters.require("action"))
             let subject = request.uri.queryParameters["on"].map(String.init) ?? ""
@@ -182,8 +195,6 @@ struct ConsoleServer: Sendable {
             guard runs.indices.contains(number), runs[number].visitor.name == visitor.name else { return Self.refusal }
             return try await show(RunPage(run: runs[number]), to: request)
         }
-        if let terminals { addRoutes(of: terminals, to: router) }
-        router.get("live") { request, _ in try await live(request) }
     }
 
     func show(_ page: some Page, to request: Request) async throws -> Response {
@@ -200,9 +211,11 @@ struct ConsoleServer: Sendable {
                 "<p>There is no service or container <b>\(service.name)</b>. <a href=\"/services\">All services</a></p>"
             return Self.page(Frame.plain("Not found", text), status: .notFound)
         }
+        let now = Date()
+        snapshot.details = await details(page.needs, for: snapshot)
         snapshot.terminals = state.value.terminals
         snapshot.visitor = visitor
-        var response = Self.page(Frame.render(page, snapshot, now: Date()))
+        var response = Self.page(Frame.render(page, snapshot, now: now))
         if let cookie = visitor.cookie { response.headers[.setCookie] = cookie }
         return response
     }
@@ -213,6 +226,10 @@ struct ConsoleServer: Sendable {
         let answer = order.answer ?? ""
         var snapshot = await current()
         snapshot?.visitor = visitor
+        if action == .run, let known = snapshot {
+            let reports = await details(action.needs, for: known)
+            snapshot?.details = reports
+        }
         guard let snapshot, action.isPossible(order.on, answer, snapshot) else {
             return try await show(ActionPage(action: action, subject: order.on), to: request)
         }
@@ -238,7 +255,7 @@ struct ConsoleServer: Sendable {
             let words = "This session already has 50 live pages open. Close some of them.\n"
             return Self.answer(words, type: "text/plain", status: .tooManyRequests)
         }
-        let log = request.uri.queryParameters["log"].map(String.init)
+        let hasLog = request.uri.queryParameters["log"] != nil
         let terminal = request.uri.queryParameters["terminal"].map(String.init)
         return Response(
             status: .ok,
@@ -258,7 +275,7 @@ struct ConsoleServer: Sendable {
                     if let terminal, let terminals {
                         group.addTask { await Self.streamScreen(terminal, terminals, to: events) }
                     }
-                    if let log { group.addTask { await streamLogLines(of: log, to: events) } }
+                    if hasLog { group.addTask { await streamLog(request, to: events) } }
                     for await event in stream { try await writer.write(ByteBuffer(string: event)) }
                     group.cancelAll()
                 }
@@ -306,31 +323,6 @@ struct ConsoleServer: Sendable {
             }
             let pause = Duration.milliseconds(.now - changed < .seconds(5) ? 40 : 150)
             guard (try? await Task.sleep(for: pause)) != nil else { return }
-        }
-    }
-
-    private func streamLogLines(of name: String, to events: AsyncStream<String>.Continuation) async {
-        while !Task.isCancelled {
-            let isContainer = await current()?.containers.contains { $0.id == name } ?? false
-            let target = "\(isContainer ? "container" : "service")=\(Escape.url(name))"
-            let (fresh, signals) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-            let lines = Shared(LogLineBuffer())
-            async let telling: Void = {
-                for await _ in fresh {
-                    if let data = try? StatusCoding.encoder().encode(lines.change { $0.take() }) {
-                        events.yield("event: lines\ndata: \(String(decoding: data, as: UTF8.self))\n\n")
-                    }
-                    guard (try? await Task.sleep(for: .milliseconds(250))) != nil else { return }
-                }
-            }()
-            try? await source.log(target) { line in
-                lines.change { $0.add(line) }
-                signals.yield()
-            }
-            signals.finish()
-            await telling
-            // The log ended because its host was lost or the service has no container. Retry after a pause.
-            guard (try? await Task.sleep(for: .seconds(2))) != nil else { return }
         }
     }
 

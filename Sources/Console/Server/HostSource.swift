@@ -19,13 +19,18 @@ struct HostSource: ConsoleSource {
 
     func text(at target: String) async throws -> String { try await agent.send(.get, target).text }
 
-    func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws {
-        try await LogReader.live(target, lines, hear)
+    func withLogs(_ body: @escaping @Sendable (@escaping LogFetch) async throws -> Void) async throws {
+        try await body(lines)
     }
 
     private func lines(_ path: String, _ hear: @escaping LogReader.LineHandler) async throws {
         var rest: [UInt8] = []
-        for try await chunk in try await agent.open(path).body {
+        let response = try await agent.open(path)
+        guard response.status == 200 else {
+            let words = String(buffer: try await response.body.collect(upTo: 1 << 16))
+            throw Planning.Failure(.failed, "the agent responded with HTTP \(response.status)", words: words)
+        }
+        for try await chunk in response.body {
             rest += chunk.readableBytesView
             while let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
                 let line = Data(rest[..<end])

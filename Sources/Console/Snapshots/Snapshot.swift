@@ -25,6 +25,8 @@ package struct Snapshot: Sendable, Equatable {
     var shares: [String: Double] = [:]
     /// The terminals that are open in this console.
     var terminals: [Terminals.Terminal] = []
+    /// The reports that the page being rendered has asked for.
+    var details = ConsoleDetails()
     /// The user for whom the page is rendered.
     var visitor = Visitor()
     /// When the status was received.
@@ -79,6 +81,8 @@ package struct Snapshot: Sendable, Equatable {
 
     /// The Swarm's nodes, as reported by a manager.
     var nodes: [HostStatus.Node] { status.hosts.lazy.compactMap(\.swarm?.nodes).first { !$0.isEmpty } ?? [] }
+
+    func update(of service: String) -> UpdateStatus? { details.updates?.first { $0.services.contains(service) } }
 
     /// Returns the running containers of a service.
     func containers(of service: ServiceStatus) -> [ContainerStatus] {

@@ -39,11 +39,13 @@ extension Docker {
             enum CodingKeys: String, CodingKey {
                 case kind = "Type"
                 case source = "Source"
+                case target = "Target"
                 case isReadOnly = "ReadOnly"
                 case volume = "VolumeOptions"
             }
             package var kind: String?
             package var source: String?
+            package var target: String?
             package var isReadOnly: Bool?
             package var volume: VolumeOptions?
         }

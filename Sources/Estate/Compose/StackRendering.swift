@@ -111,6 +111,7 @@ struct StackRendering {
         let leavesLostHost = service.enableFastFailover()
         if service.allowSuccessfulExit() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration
+        labels[Labels.plainVariables] = PlainVariables.label(for: service.output["environment"])
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
         var described = Stack.Service(

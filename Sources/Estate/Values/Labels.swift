@@ -9,6 +9,8 @@ package enum Labels {
     /// The label that holds a hash of the service's generated configuration, which shows whether the service has
     /// changed.
     package static let configuration = "trivet.configuration"
+    /// Lists the digests of the environment variables that the console may show. See ``PlainVariables``.
+    package static let plainVariables = "trivet.plain-variables"
     /// Lists the service's routes as space-separated `hostname:containerPort` pairs.
     package static let routes = "trivet.routes"
     /// Lists the service's private ports as space-separated `address:port:containerPort` entries.

@@ -115,6 +115,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var updates: PackageUpdates?
     /// The state of image updates, by service name. Only the agent on the Swarm leader reports it.
     package var images: [String: ServiceStatus.Images]?
+    /// Whether backups and notifications are configured, or nil if the agent does not report that.
+    package var safeguards: Safeguards?
     package var agent: String?
     /// The host's time when it responded.
     package var clock: Date?

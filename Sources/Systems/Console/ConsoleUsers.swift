@@ -84,9 +84,13 @@ package struct ConsoleCommandRequest: Sendable, Codable {
         self.words = words
     }
 
-    /// Whether the console may run this command. Only `service VERB -- NAME [VALUE]` and `update VERB -- NAME` are
-    /// allowed, because a remote browser must not change hosts, data or other estates.
+    /// Whether the console may run this command. It may change services, update them and start their jobs. A remote
+    /// browser must not change hosts, data or other estates.
     package var isAllowed: Bool {
+        if words.count == 4, words.starts(with: ["jobs", "--run", "--"]) { return ConsoleUsers.isPlain(words[3]) }
+        if words.count == 6, words.starts(with: ["update", "--now", "--approval"]), words[4] == "--" {
+            return ConsoleUsers.isPlain(words[3]) && ConsoleUsers.isPlain(words[5])
+        }
         if words.count == 4, words[0] == "update", words[2] == "--" {
             return ["--now", "skip", "back"].contains(words[1]) && ConsoleUsers.isPlain(words[3])
         }

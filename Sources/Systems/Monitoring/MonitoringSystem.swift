@@ -254,7 +254,7 @@ extension MonitoringSystem {
         _ spec: MonitoringSpec,
         _ design: Design
     ) -> Program {
-        let settings = "\(directory)/alertmanager.yml"
+        let settings = alertmanagerSettings
         let template = "\(directory)/messages.tmpl"
         let others = all.filter { $0.name != host.name }
         let cluster =

@@ -1,0 +1,27 @@
+package import Systems
+
+/// The reports that the console requests only while a page shows them. A report is nil if it was not requested, or if
+/// the agent could not read it.
+package struct ConsoleDetails: Sendable, Equatable, Codable {
+    package enum Report: String, Sendable { case jobs, updates, databases, edges }
+
+    /// Selects the reports that a page needs.
+    package struct Selection: Sendable, Hashable {
+        package var reports: [Report]
+        /// The service whose configuration is needed.
+        package var service: String?
+
+        package init(_ reports: [Report], service: String? = nil) {
+            self.reports = reports
+            self.service = service
+        }
+    }
+
+    package var service: ServiceDetails?
+    package var jobs: [JobStatus]?
+    package var updates: [UpdateStatus]?
+    package var databases: [DatabaseSize]?
+    package var edges: [EdgeStatus]?
+
+    package init() {}
+}
