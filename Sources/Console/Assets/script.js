@@ -60,9 +60,9 @@ async function refresh() {
 const find = document.querySelector("[name=q]");
 const sorted = new Map();
 // Formats a time in the user's time zone, which only the browser knows. Today's times omit the date.
-function local(text) {
+function local(text, second) {
   const time = new Date(text), now = new Date(), day = time.toDateString() === now.toDateString() ? {} : { day: "numeric", month: "short" };
-  return time.toLocaleString([], { ...day, hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+  return time.toLocaleString([], { ...day, hour: "2-digit", minute: "2-digit", second, hourCycle: "h23" });
 }
 function arrange(page) {
   for (const time of page.querySelectorAll("main time")) time.textContent = local(time.dateTime);
@@ -155,7 +155,7 @@ function lines(event) {
   const atEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 40;
   for (const { source, text, stream: from, time } of JSON.parse(event.data)) {
     const row = document.createElement("div"), name = document.createElement("i");
-    name.textContent = (time && new Date(time).toLocaleTimeString([], { hourCycle: "h23" }) + "  ") + source + "  ";
+    name.textContent = (time && local(time, "2-digit") + "  ") + source + "  ";
     row.className = from === "stderr" ? "b" : "";
     row.append(name, text.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(/[\x00-\x08\x0b-\x1f\x7f]/g, ""));
     row.hidden = !matches(row);
