@@ -45,6 +45,10 @@ import Testing
         #expect(batches.first == old.hosts[0].wishes)
     }
 
+    @Test func `the empty request that refreshes the lists of items reaches the other hosts`() {
+        #expect(HostBackups.BackupRequest.batches([]).count == 1)
+    }
+
     @Test func `a resumed database has two hours before its dump is late`() {
         let item = BackupItem(.dump, "wiki_db")
         let now = Date(timeIntervalSince1970: 1_000_000)

@@ -23,6 +23,7 @@ extension HostBackups.BackupRequest {
     package static func batches(_ requests: [Self]) -> [[Self]] {
         let dumps = requests.filter { $0.item.kind == .dump }
         let others = requests.filter { $0.item.kind != .dump }
-        return [others, dumps].filter { !$0.isEmpty }
+        // An empty batch is sent too, because it makes the hosts refresh their lists of items.
+        return dumps.isEmpty ? [others] : [others, dumps]
     }
 }
