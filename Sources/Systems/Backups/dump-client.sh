@@ -1,9 +1,11 @@
 # shellcheck shell=sh
 # Runs inside a stack's database container, with its client programs and its credentials.
-# Arguments: an action (dump, load or ready), and the engine. An empty engine is detected from the installed programs.
+# Arguments: an action (dump, load or ready), and the engine. An empty engine is detected.
 action=$1 engine=$2
 if [ -z "$engine" ]; then
     if command -v pg_dumpall > /dev/null; then engine=postgres; else engine=mariadb; fi
+    # An image may have the programs of both engines, so the running server decides.
+    if grep -qsxE 'mariadbd|mysqld' /proc/[0-9]*/comm; then engine=mariadb; fi
 fi
 
 # setting NAME…: prints the first of these variables that is set, either directly or through NAME_FILE.
