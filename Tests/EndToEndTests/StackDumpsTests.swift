@@ -4,7 +4,6 @@ import Planning
 import Testing
 
 extension EndToEnd.Backups {
-    private static let dumpRepository = "/srv/trivet/volumes/site_pages/dumps"
     private static let folioStack = """
         services:
           maria:
@@ -22,8 +21,12 @@ extension EndToEnd.Backups {
     @Test func `a stack's own MariaDB and PostgreSQL are restored from their dumps`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.pushServerImages()
+        try await Vault.beside(lab) { vault in try await dumpAndRestore(in: lab, to: vault) }
+        try await lab.on("merlin", "rm -rf /srv/trivet/volumes/folio_*").expect(0)
+    }
+
+    private func dumpAndRestore(in lab: TestLab, to vault: Vault) async throws {
         try await lab.restoring {
-            try await lab.on("merlin", "rm -rf \(Self.dumpRepository)").expect(0)
             try lab.write("stacks/folio.yaml", Self.folioStack)
             try lab.edit("trivet.yaml", "\nstacks:\n", "\nstacks:\n  folio: { compose: stacks/folio.yaml }\n")
             try await lab.trivet("apply", "--yes").expect(0)
@@ -31,7 +34,7 @@ extension EndToEnd.Backups {
                 let schema = "DROP TABLE IF EXISTS page; CREATE TABLE page (t TEXT); INSERT INTO page VALUES ('saved');"
                 _ = try await folioQuery(schema, in: service, lab)
             }
-            let backup = "\nbackup: { to: \(Self.dumpRepository), drill: off, without: [folio/maria, folio/pg] }\n"
+            let backup = "\nbackup: { to: '\(vault.place)', drill: off, without: [folio/maria, folio/pg] }\n"
             try lab.write("trivet.yaml", try lab.read("trivet.yaml") + backup)
             try await lab.trivet("backup", "init", "--yes").expect(0)
             try await lab.trivet("backup", "run", "dump").expect(0).says("2 saved")
@@ -39,7 +42,6 @@ extension EndToEnd.Backups {
             try await lab.trivet("restore", "dump/folio_pg", "--yes").expect(2).says("--replace")
             for service in ["folio_maria", "folio_pg"] { try await restoreDump(of: service, lab) }
         }
-        try await lab.on("merlin", "rm -rf \(Self.dumpRepository) /srv/trivet/volumes/folio_*").expect(0)
     }
 
     private func restoreDump(of service: String, _ lab: TestLab) async throws {
