@@ -116,6 +116,10 @@ struct UpdateTests {
         memory.offers["site_web"]?.old = ImageFacts(version: "16")
         memory.offers["site_web"]?.new = ImageFacts(try Self.decoded(["Env": ["PG_MAJOR=17"]]))
         #expect(try Self.reason(unit, memory, hours: 0).contains("app 16 → 17"))
+        memory.offers["site_web"]?.new = ImageFacts(try Self.decoded(["Env": ["PG_MAJOR=18", "RAILS_ENV=production"]]))
+        #expect(try Self.reason(unit, memory, hours: 0).contains("app's PostgreSQL 16 → 18"))
+        let change: String = memory.offers["site_web"]?.change ?? ""
+        #expect(change.hasPrefix("\(from) → "))
     }
 
     @Test func `a unit gets the settings of its service and the watches of its stack`() throws {

@@ -11,6 +11,11 @@ package struct ImageFacts: Sendable, Equatable, Codable {
     var page: String?
     /// Whether the version is that of a known product in the image, such as PostgreSQL. Older agents leave it nil.
     var isProductVersion: Bool?
+    /// The product that the version belongs to, if the image is an application that only includes that product.
+    var component: String?
+
+    /// Environment variables that applications have, but images of PostgreSQL itself do not.
+    private static let runtimes = ["RAILS_ENV", "RUBY_VERSION", "NODE_VERSION", "PHP_VERSION", "PYTHON_VERSION"]
 
     /// Environment variables that hold an image's version. They override the OCI label, which may be inherited from a
     /// base image.
@@ -58,6 +63,9 @@ extension ImageFacts {
         let value = variable?.split { $0 == "=" || $0 == ":" }.last?.prefix { $0 != "+" }
         version = plain(value.map(String.init) ?? (label("ref.name") == "ubuntu" ? nil : label("version")), most: 40)
         isProductVersion = variable != nil
+        let names: [String] = (config.environment ?? []).map { $0.bytes(before: "=") }
+        let isApplication = names.contains { Self.runtimes.contains($0) }
+        if isApplication, names.contains("PG_MAJOR") { component = "PostgreSQL" }
         source = address("source")
         revision = plain(label("revision"), most: 64).map { $0.allSatisfy(\.isHexDigit) ? String($0.prefix(12)) : $0 }
         page = address("url")

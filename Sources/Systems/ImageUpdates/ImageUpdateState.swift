@@ -30,7 +30,8 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
             let before = ImageReference(from)
             let after = ImageReference(image)
             if before.version != after.version { return "\(before.version) → \(after.version)" }
-            if let old = old?.version, let new = new?.version, old != new { return "\(old) → \(new)" }
+            let isImageVersion = old?.component == nil && new?.component == nil
+            if isImageVersion, let old = old?.version, let new = new?.version, old != new { return "\(old) → \(new)" }
             return "\(after.version) → build \((new?.revision ?? String(after.digest?.dropFirst(7) ?? "")).prefix(7))"
         }
     }

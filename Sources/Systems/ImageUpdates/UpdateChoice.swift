@@ -150,7 +150,8 @@ package struct UpdateChoice: Sendable {
         else {
             return unit.written.isEmpty ? nil : "the service has data, and the image's version cannot be determined"
         }
-        let name = ImageReference(offer.image).path.splitBytes(at: "/").last ?? ""
+        var name: String = ImageReference(offer.image).path.splitBytes(at: "/").last ?? ""
+        if let component = offer.new?.component { name += "'s \(component)" }
         return old == new ? nil : "\(name) \(old) → \(new) changes the major version and may not start on the old data"
     }
 }
