@@ -80,6 +80,27 @@ package struct EstateEvents: Sendable, Equatable, Codable {
         self.events = events
         self.missing = missing
     }
+
+    /// Keeps one event for each apply, which every host records. The events must be sorted by time.
+    package mutating func removeCopies() {
+        var applies: [[String]: (time: Date, hosts: Set<String>)] = [:]
+        var kept: [JournalEntry] = []
+        for event in events {
+            let key: [String] = [event.who, event.what, event.subject, event.detail]
+            if let seen = applies[key], !seen.hosts.contains(event.host),
+                abs(seen.time.timeIntervalSince(event.time)) <= Self.copyDelay
+            {
+                applies[key]?.hosts.insert(event.host)
+                continue
+            }
+            if event.detail.utf8.starts(with: "Plan: ".utf8) { applies[key] = (event.time, [event.host]) }
+            kept.append(event)
+        }
+        events = kept
+    }
+
+    /// The most seconds between the times at which two hosts record the same apply.
+    private static let copyDelay = 10.0
 }
 
 /// One line that `GET /v1/logs` streams.

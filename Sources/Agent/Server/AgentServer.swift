@@ -133,6 +133,7 @@ struct AgentServer: Sendable {
             }
         }
         merged.events.sort { ($0.time, $0.host, $0.id) > ($1.time, $1.host, $1.id) }
+        merged.removeCopies()
         merged.events = Array(merged.events.prefix(request.limit))
         return merged
     }

@@ -1,7 +1,9 @@
 /// The labels that Trivet sets on Swarm objects. Agents read each service's settings from them.
 package enum Labels {
-    /// The reserved prefix of Trivet's labels. Compose files must not use it.
+    /// The reserved prefix of Trivet's labels. Compose files may use it only for ``proxyReload``.
     package static let prefix = "trivet."
+    /// A container label from the Compose file. With the value `off`, agents never reload the container's proxy.
+    package static let proxyReload = "trivet.proxy-reload"
     /// Docker's own label for the stack a service belongs to.
     package static let stack = "com.docker.stack.namespace"
     /// Holds the estate's name. Trivet may remove a stack with this label once it is no longer in the estate file.

@@ -111,7 +111,7 @@ struct ApplyRun: Workflow {
         }
     }
 
-    /// Records the whole run as one event, on the first host whose agent responds.
+    /// Records the whole run on every host whose agent responds, so that the event outlives any of them.
     private func note(_ survey: Survey, what: String, failures: [Failure]) async {
         guard !survey.plan.isEmpty else { return }
         let changed: [String] = Set(survey.plan.steps.compactMap(\.host)).sorted()
@@ -119,9 +119,8 @@ struct ApplyRun: Workflow {
         if !failures.isEmpty { detail += " \(failures.count) failed." }
         if !changed.isEmpty { detail += " Hosts: \(changed.joined(separator: ", "))." }
         let note = JournalNote(who: dialogue.operatorName, what: what, subject: intent.estate.name, detail: detail)
-        for name in sessions.reachable {
-            let recorded = try? await sessions.ask(JournalAPI.record, note, of: [name], within: 5)
-            if recorded != nil { return }
+        _ = await sessions.each { name in
+            _ = try await sessions.ask(JournalAPI.record, note, of: [name], within: 5)
         }
     }
 }

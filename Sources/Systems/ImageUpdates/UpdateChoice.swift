@@ -146,6 +146,12 @@ package struct UpdateChoice: Sendable {
         guard !unit.written.isEmpty || !unit.settings.databases.isEmpty else { return nil }
         // The operator's own version numbers say nothing about data, but a rebuild may bring in a newer database.
         if unit.isOwn, offer.new?.isProductVersion == false { return nil }
+        let (from, to) = (ImageReference(offer.from).version, ImageReference(offer.image).version)
+        if let before = TagRange.Version(from), let after = TagRange.Version(to), before.isOfVariant,
+            before.numbers.first != after.numbers.first
+        {
+            return "\(from) → \(to) changes the major version and may not start on the old data"
+        }
         guard let old = ImageFacts.major(offer.old, offer.from), let new = ImageFacts.major(offer.new, offer.image)
         else {
             return unit.written.isEmpty ? nil : "the service has data, and the image's version cannot be determined"
