@@ -57,10 +57,21 @@ struct UpdateRuleTests {
         for (old, new) in others { #expect(!range.allows(new, from: old)) }
     }
 
+    @Test(arguments: [("x", "pg16", false), ("{ web: x }", "pg16", true), ("x", "build-16", true)])
+    func `only a service's own range moves a variant`(tags: String, tag: String, moves: Bool) throws {
+        let result = checked(
+            ["compose.yaml": "services: { web: { image: 'a:\(tag)' } }"],
+            stack: "compose: compose.yaml, update: { when: auto, tags: \(tags) }"
+        )
+        let service = try #require(result.stacks.first?.services.first)
+        let hasRange: Bool = service.tags != nil
+        #expect(hasRange == moves)
+    }
+
     @Test func `check explains a range that cannot act`() {
         let cases: [[String]] = [
             ["1", "auto", "never moves"], ["1.2", "off", "updates are off"], ["1.2-pg16", "auto", "contain `pg16`"],
-            ["latest", "auto", "no version number in `latest`"],
+            ["pg1.2", "auto", "keeps the tag `pg1.2`"], ["latest", "auto", "no version number in `latest`"],
         ]
         for row in cases {
             let result = checked(

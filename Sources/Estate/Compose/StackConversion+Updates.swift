@@ -39,6 +39,10 @@ extension StackConversion {
             guard isNamed || !spec.hasUpdates else { return }
             let problem = "`\(name)` has a range of tags, but its updates are off."
             note(inEstate: "update", "\(problem) Set `when: auto` or `when: notify`, or remove `tags`", level: .warning)
+        } else if version.isOfVariant, !isNamed {
+            let problem =
+                "`\(name)` keeps the tag `\(tag)`, because a range for the whole stack does not move such tags."
+            note(inEstate: "update", "\(problem) Name the services under `tags`", level: .warning)
         } else if !range.canAdvance(version) {
             let problem = "`\(name)` never moves to another tag, because its range fixes every number of `\(tag)`."
             let remedy = "Write the full version in \(spec.compose), or remove `tags` to follow new builds of this tag"

@@ -124,7 +124,7 @@ struct StackRendering {
             fixedPorts: service.published.map(\.onHost),
             hasHostNetwork: service.usedNetworks.contains("host")
         )
-        described.tags = stack.spec.updateRule.range(of: service.name)
+        described.tags = stack.spec.updateRule.range(of: service.name, tag: ImageReference(service.image).version)
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
         let healthyNeeds = service.needs.filter(\.mustBeHealthy).map(\.service)

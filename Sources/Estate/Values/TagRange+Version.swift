@@ -10,6 +10,8 @@ extension TagRange {
         package var numbers: [Int] = []
         /// Whether the numbers are certainly the application's version, unlike those of `php8.2-apache`.
         package var isOfApplication = false
+        /// Whether the numbers belong to a name, as in `pg16` or `php8.2-apache`.
+        package var isOfVariant = false
         /// The build numbers after the version, in which a commit hash counts as zero.
         var builds: [Int] = []
         /// The parts that contain a number but must stay the same, such as `alpine3.20`.
@@ -30,6 +32,7 @@ extension TagRange {
             form += parts[start].separator + parts[start].word
             let prefix: String = form.lowercased().filter(\.isLetter)
             isOfApplication = Self.neutralPrefixes.contains(prefix)
+            isOfVariant = bare == nil && !isOfApplication
             form += "(\(numbers.count))"
             var acceptsNumber = true
             for part in parts.dropFirst(start + 1) {

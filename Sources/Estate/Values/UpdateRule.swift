@@ -18,6 +18,12 @@ package struct UpdateRule: Sendable, Equatable, Codable {
         if let range = services?[service]?.tags { return range }
         return tags[service] ?? tags[""]
     }
+
+    /// Returns the range for a service with this tag. A range for the whole stack leaves a tag such as `pg16` alone.
+    package func range(of service: String, tag: String) -> TagRange? {
+        guard TagRange.Version(tag)?.isOfVariant == true else { return range(of: service) }
+        return services?[service]?.tags ?? tags[service]
+    }
 }
 
 /// A daily time range, in minutes since midnight. It may cross midnight.

@@ -51,8 +51,9 @@ package struct UpdateUnit: Sendable {
     package var image: String { ImageReference.origin(of: lead.image) }
 
     package var range: TagRange? {
-        services.lazy.compactMap { settings.rule.range(of: String($0.spec.name.dropFirst(settings.stack.count + 1))) }
-            .first
+        let tag = ImageReference(image).version
+        let names: [String] = services.map { String($0.spec.name.dropFirst(settings.stack.count + 1)) }
+        return names.compactMap { settings.rule.range(of: $0, tag: tag) }.first
     }
 
     package var stopsFirst: Bool { services.contains { !$0.isJob && $0.spec.update?.order != "start-first" } }
