@@ -114,9 +114,10 @@ package final class ServiceConversion {
         }
         if let build, isImageOnlyLocal {
             let problem = "Swarm cannot build images, and `pull_policy` says that `\(image)` is in no registry"
-            return build.name.fault(problem, remedy(for: build.value))
-        }
-        if let build {
+            if stack.isBeingAdded { return build.name.fault(problem, remedy(for: build.value)) }
+            // An existing stack works if the operator has built the image on the hosts.
+            build.name.warn("\(problem), so only hosts that have it can run it; \(remedy(for: build.value))")
+        } else if let build {
             let next = command(for: build.value).map { "; `\($0)` builds and pushes a new one" } ?? ""
             build.name.note("ignored: the image `\(image)` is pulled from its registry\(next)")
         }

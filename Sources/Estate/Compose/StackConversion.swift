@@ -20,6 +20,8 @@ package final class StackConversion {
     var extendedFiles: [String: YAMLNode] = [:]
     /// The variables that are referenced but not set. A required variable maps to the message from `${NAME:?message}`.
     package private(set) var missing: [String: String?] = [:]
+    /// Whether the stack is new to the estate, so that no host can have its images yet.
+    package var isBeingAdded = false
     /// A callback that receives the converted services, even if they have errors.
     package var inspect: ([ServiceConversion]) -> Void = { _ in }
 

@@ -173,6 +173,7 @@ package final class StackAddition {
             places: KeyPositions(file: "trivet.yaml")
         )
         var services: [ServiceConversion] = []
+        conversion.isBeingAdded = true
         conversion.inspect = { services = $0 }
         _ = conversion.run()
         conversion.inspect = { _ in }
