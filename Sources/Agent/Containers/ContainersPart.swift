@@ -53,7 +53,7 @@ struct ContainersPart: AgentPart, Service {
                 running.put(all.filter { $0.state == .running && $0.labels?[Labels.stack] != nil })
                 listed = event
             }
-            await reloader.pass(running.value)
+            await reloader.pass(running.value.filter { $0.labels?[Labels.proxyReload] != "off" })
         }
     }
 

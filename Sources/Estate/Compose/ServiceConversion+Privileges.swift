@@ -65,6 +65,10 @@ extension Cursor {
     /// to hijack another stack's traffic or updates.
     func labels() -> YAMLValue? {
         for entry in ComposeMerge.keyed(node).entries where entry.key.lowercased().hasBytePrefix(Labels.prefix) {
+            if entry.key == Labels.proxyReload {
+                checkProxyReload(at: entry.position)
+                continue
+            }
             faults.add(
                 "the label `\(entry.key)` is reserved: only Trivet sets labels that start with `\(Labels.prefix)`",
                 "remove it; routes, metrics and updates are set in the estate file",
@@ -73,6 +77,18 @@ extension Cursor {
             )
         }
         return options()
+    }
+
+    private func checkProxyReload(at position: Position) {
+        let isOfContainer = path.hasBytePrefix("services.") && !path.hasByteSuffix(".deploy.labels")
+        let setting: String? = ComposeMerge.keyed(node)[Labels.proxyReload]?.text
+        if isOfContainer, setting == "off" { return }
+        faults.add(
+            "the label `\(Labels.proxyReload)` has no effect with this value or in this place",
+            "put `\(Labels.proxyReload): \"off\"` in the service's `labels`, outside `deploy`",
+            path: path,
+            at: position
+        )
     }
 
     /// Parses key-value pairs and rejects keys that contain a secret. Secrets are filled in later, so such a key would
