@@ -1,7 +1,7 @@
 /// Parses the `database:` section of the estate file.
 enum DatabaseReader {
     private static let keys = [
-        "engine", "databases", "users", "memory", "cache", "failure_detection", "causal", "slow_log",
+        "engine", "databases", "users", "memory", "cache", "failure_detection", "causal", "slow_log", "defaults",
     ]
     static let example = "`database: { databases: { forum: { password: !secret forum-db } } }`"
 
@@ -20,6 +20,7 @@ enum DatabaseReader {
         spec.cache = mapping["cache"].flatMap { size($0, "cache", least: 64 << 20) }
         spec.detection = mapping["failure_detection"]?.oneOf(FailureDetection.self) ?? .usual
         spec.causality = mapping["causal"]?.oneOf(Causality.self) ?? .estate
+        spec.defaults = mapping["defaults"]?.oneOf(DatabaseDefaults.self) ?? .current
         spec.slowLog = mapping["slow_log"].flatMap(slowLog)
         return spec
     }

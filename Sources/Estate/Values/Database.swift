@@ -31,6 +31,7 @@ package struct DatabaseSpec: Sendable, Equatable {
     package var causality: Causality
     /// The threshold of the SQL router's slow query log in seconds, or nil if the log is disabled.
     package var slowLog: Double?
+    package var defaults = DatabaseDefaults.current
 
     package init(
         engine: DatabaseEngine,
@@ -123,6 +124,12 @@ package enum Causality: String, Sendable, Codable, CaseIterable {
     case estate
     /// Reads see a write only once it has replicated to the database member that serves them.
     case off
+}
+
+/// The MariaDB version whose default collations and transaction isolation apply.
+package enum DatabaseDefaults: String, Sendable, CaseIterable {
+    case current
+    case mariadb10 = "mariadb-10"
 }
 
 /// How quickly Galera evicts an unresponsive member. Writes block until it does.

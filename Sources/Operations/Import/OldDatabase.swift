@@ -37,6 +37,12 @@ package struct OldDatabase: Workflow {
         if let name, databases.sizes[name] == nil {
             throw Failure.unknown("\(login) has no database", [name], among: databases.sizes.keys.sorted())
         }
+        let earlier: [String] = ["5.", "8.", "10.", "11.0.", "11.1.", "11.2.", "11.3.", "11.4."]
+        if let version = databases.version, earlier.contains(where: { version.utf8.starts(with: $0.utf8) }) {
+            dialogue.say(
+                "note: Debian 13's MariaDB has other default collations than this server, and rejects some concurrent writes with error 1020. To avoid both, set `defaults: mariadb-10` under `database` before the move."
+            )
+        }
         return databases.findings(of: name.map { [$0] } ?? Array(databases.sizes.keys))
     }
 

@@ -3,10 +3,19 @@ import Planning
 
 /// Generates MariaDB's configuration and sizes it to the host's memory.
 package enum DatabaseSettings {
+    /// The prefix `loose_` lets versions that lack an option start.
+    private static let formerDefaults = """
+        loose_innodb_snapshot_isolation = OFF
+        loose_character_set_collations = utf8mb3=utf8mb3_general_ci,utf8mb4=utf8mb4_general_ci
+        collation_server = utf8mb4_general_ci
+
+        """
+
     /// Returns the contents of the host's MariaDB option file.
     static func file(for host: Host, of estate: Estate, spec: DatabaseSpec, memory: Int) -> String {
         let members = DatabaseSystem.members(of: estate, spec)
         let cluster = spec.engine == .galera ? galera(host, estate, spec, members, memory: memory) : ""
+        let defaults = spec.defaults == .mariadb10 ? formerDefaults : ""
         return """
             # Written by trivet apply.
             [mariadbd]
@@ -38,7 +47,7 @@ package enum DatabaseSettings {
             max_binlog_size = 128M
             # Two days, so that each moment of the last one can be restored from the backup before it.
             binlog_expire_logs_seconds = 172800
-            \(cluster)
+            \(defaults)\(cluster)
             """
     }
 
