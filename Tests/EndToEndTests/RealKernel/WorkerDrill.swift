@@ -99,10 +99,13 @@ private struct WorkerDrill {
         }
         #expect(try await mountClient() == client)
         #expect(try await isSaving(), "the backup ended before the service stopped, so this step shows nothing")
+        // The job writes its exit code a while after it has unmounted the files.
+        var log = ""
         try await eventually("the backup ends", within: RealKernel.patience, every: .seconds(10)) {
-            try await !isSaving()
+            log = try await lab.output(on: worker, "tail -n 4 /var/lib/trivet/backups/volume@ledger_archive")
+            return log.contains("\nEND ")
         }
-        let log = try await lab.output(on: worker, "tail -n 4 /var/lib/trivet/backups/volume@ledger_archive")
+        #expect(try await !isSaving())
         try #require(log.hasSuffix(" 0"), "the backup failed: \(log)")
         try await lab.succeed("restore", "ledger_archive", "--as", "restored", "--yes")
         try await lab.output(on: "kestrel", "cd /srv/trivet/volumes && cmp restored/large ledger_archive/large")
