@@ -1,7 +1,10 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-func instrumented(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+/// Skips Swift's slowest optimisations, which in these modules would take longer than the fuzzing itself.
+let quickBuild = ["-Xfrontend", "-disable-sil-perf-optzns"]
+
+func instrumented(_ name: String, _ dependencies: [Target.Dependency] = [], flags: [String] = []) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
@@ -11,7 +14,7 @@ func instrumented(_ name: String, _ dependencies: [Target.Dependency] = []) -> T
             .enableUpcomingFeature("InternalImportsByDefault"),
             .enableUpcomingFeature("MemberImportVisibility"),
             .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-            .unsafeFlags(["-sanitize=fuzzer"]),
+            .unsafeFlags(["-sanitize=fuzzer"] + flags),
         ]
     )
 }
@@ -32,10 +35,10 @@ let package = Package(
     ],
     targets: [
         instrumented("Parsers", ["CZlib", .product(name: "NIOCore", package: "swift-nio")]),
-        instrumented("Readers", ["EngineTypes", "Planning", "Estate", "Escaping", crypto]),
-        instrumented("EngineTypes", ["Escaping"]),
-        instrumented("Planning", ["EngineTypes", "Estate", "Escaping", "Timeouts", crypto]),
-        instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
+        instrumented("Readers", ["EngineTypes", "Planning", "Estate", "Escaping", crypto], flags: quickBuild),
+        instrumented("EngineTypes", ["Escaping"], flags: quickBuild),
+        instrumented("Planning", ["EngineTypes", "Estate", "Escaping", "Timeouts", crypto], flags: quickBuild),
+        instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto], flags: quickBuild),
         instrumented("Escaping"),
         instrumented("Timeouts"),
         .systemLibrary(name: "CYAML"),

@@ -42,6 +42,10 @@ class Schedule(ScriptTest):
             self.schedule("select", turn=1).stdout, "Site/`it serves`|Site/`it scales`|Power/`all are off`\n"
         )
 
+    def test_the_required_tests_can_be_chosen_alone(self):
+        result = self.script("schedule", "select", "--scope=required", "--schedule", self.file(SCHEDULE))
+        self.assertEqual(result.stdout, "Site/`it serves`\n")
+
     def test_a_passing_run_names_the_tests_that_it_did_not_choose(self):
         result = self.schedule("report", passed("it serves", "it deploys", "one is off"))
         self.assertEqual(result.returncode, 0)
