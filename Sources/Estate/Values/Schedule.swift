@@ -51,8 +51,12 @@ package struct Schedule: Sendable, Equatable, Codable {
     }
 
     package init(from decoder: any Decoder) throws {
-        let text = try decoder.container(keyedBy: CodingKeys.self).decode(String.self, forKey: .text)
-        try self.init(parsing: text)
+        let stored = try decoder.container(keyedBy: CodingKeys.self)
+        text = try stored.decode(String.self, forKey: .text)
+        period = try stored.decode(Int.self, forKey: .period)
+        offset = try stored.decodeIfPresent(Int.self, forKey: .offset)
+        // A text from another version may not parse here. It must not make the settings of all jobs unreadable.
+        expressions = Schedule(text)?.expressions ?? []
     }
 
     var isInterval: Bool { expressions.isEmpty }
