@@ -23,7 +23,7 @@ import Testing
         (["plann", "--full"], "did you mean `trivet plan`?"),
         (["volume", "lsit"], "did you mean `trivet volume list`?"),
         (["help", "statsu"], "did you mean `trivet status`?"),
-        (["dump", "forum"], "did you mean `trivet db dump`?"),
+        (["dump", "forum"], "did you mean `trivet db dump` or `trivet backup dump`?"),
         (["restart", "site_web"], "did you mean `trivet service restart` or `trivet db restart`?"),
         (["kubernetes"], "`trivet --help` lists them all"),
     ])

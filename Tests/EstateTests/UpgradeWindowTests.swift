@@ -3,12 +3,13 @@ import Testing
 
 @Suite struct UpgradeWindowTests {
     @Test(arguments: [
-        "", "sunday", "03:00", "sunday 3:00", "sunday 24:00", "sunday 03:60", "sun 03:00", "sunday 03:00 utc",
+        "", "sunday", "03:00", "sunday 3:0", "sunday 24:00", "sunday 03:60", "sun 03:00", "sunday 03:00 utc",
     ])
     func `what is no day with a time is refused`(text: String) { #expect(UpgradeWindow(text) == nil) }
 
     @Test(arguments: [
-        ("sunday 03:00", 0, 180, true), ("sunday 03:00", 0, 419, true), ("sunday 03:00", 0, 420, false),
+        ("sunday 3:00", 0, 180, true), ("sunday 03:00", 0, 180, true), ("sunday 03:00", 0, 419, true),
+        ("sunday 03:00", 0, 420, false),
         ("sunday 03:00", 0, 179, false), ("sunday 03:00", 1, 200, false), ("saturday 23:00", 0, 60, true),
         ("daily 23:00", 3, 60, true), ("daily 23:00", 3, 600, false),
     ])
