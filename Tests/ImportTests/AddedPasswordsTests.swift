@@ -89,8 +89,11 @@ import Testing
             Added(
                 "  web: { image: a, environment: [DBHOST=db] }\n  db: { image: postgres, environment: [POSTGRES_PASSWORD=blog] }"
             ),
+            Added(
+                "  web: { image: a, depends_on: [db] }\n  db: { image: postgres, environment: [POSTGRES_PASSWORD=postgres] }"
+            ),
         ]
-        #expect(kept.map(\.addition.secrets.count) == [0, 0, 0, 0, 0])
+        #expect(kept.map(\.addition.secrets.count) == [0, 0, 0, 0, 0, 0])
         #expect(try Added(Self.blog, ["db/a": ""], choices: .init(keepsPasswords: false)).addition.secrets.count == 2)
     }
 
@@ -107,13 +110,14 @@ import Testing
             ADMIN_TOKEN=change-me
             MAPS_API_KEY=change-me
             APP_KEY=
+            WEBSERVER_API_PASSWORD=staple
             BUCKET_SECRET=
             REDIS_PASSWORD=
             """
         let added = try Added("  web: { image: a, env_file: \(file) }", [example: text])
         let lengths: [String: Int] = [
             "DB_PASSWORD": 32, "SECRET_KEY_BASE": 64, "SECRET_KEY": 40, "SEARCH_MASTER_KEY": 64, "VAULT_ENC_KEY": 32,
-            "ADMIN_TOKEN": 32, "APP_KEY": 51, "BUCKET_SECRET": 0, "REDIS_PASSWORD": 0,
+            "ADMIN_TOKEN": 32, "APP_KEY": 51, "BUCKET_SECRET": 0, "REDIS_PASSWORD": 0, "WEBSERVER_API_PASSWORD": 32,
         ]
         for (name, length) in lengths { #expect(added["web", name].count == length, "\(name)") }
         let password = added["web", "DB_PASSWORD"]

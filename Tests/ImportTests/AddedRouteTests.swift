@@ -43,6 +43,7 @@ import Testing
 
     @Test(arguments: [
         ("stream: { image: a, expose: [4000] }, web: { image: a, expose: [3000] }", "web:3000"),
+        ("chat: { image: mattermost/mattermost-team-edition }", "chat:8065"),
         ("dns: { image: a, expose: [53, 443, 80] }", "dns:80"),
         ("nms: { image: a, expose: [8000] }, a: { image: a, expose: [162], depends_on: [nms] }", "nms:8000"),
         ("a: { image: phpmyadmin, expose: [80] }, blog: { image: ghost }", "blog:2368"),
@@ -83,6 +84,23 @@ import Testing
         #expect(added.targets == [target])
         #expect(isGone == isReplaced)
         #expect(added.messages.contains("serve plain HTTP") != isReplaced)
+    }
+
+    @Test(arguments: [
+        ("image: n8n", "`WEBHOOK_URL: https://a.tern.example`", true),
+        ("image: n8n, environment: [WEBHOOK_URL=a]", "needs its own address", false),
+        ("image: nextcloud", "OVERWRITEPROTOCOL", true), ("image: umami", "password from its manual", true),
+        ("image: a, env_file: a.env", "published default: A_SECRET_KEY.", true),
+        ("image: a, environment: [DB_HOST=/run/db]", "own container: DB_HOST.", true),
+        ("image: a, environment: ['REDIS_URL=redis://localhost:6379']", "own container: REDIS_URL.", true),
+        ("image: a, environment: [REDIS_HOST=b]", "own container", false),
+        ("image: postgres, volumes: ['./d:/var/lib/postgresql/data']", "From version 18", true),
+        ("image: 'postgres:17.2', volumes: ['./d:/var/lib/postgresql/data']", "From version 18", false),
+    ])
+    func `comes with the settings that the source omits`(keys: String, message: String, isReported: Bool) throws {
+        let files = ["app/a.env": "#A_SECRET_KEY=change-me\n#A_LANGUAGE=en\n"]
+        let added = try add("a: { \(keys), expose: [80] }, b: { image: redis }", files: files)
+        #expect(added.messages.contains(message) == isReported)
     }
 
     @Test func `replaces Traefik and follows its labels`() throws {

@@ -35,7 +35,7 @@ struct Credential: Hashable {
         let text = value.lowercased()
         let isWord = value.utf8.count <= 12 && value.allSatisfy(\.isLowercase)
         return isPlaceholder || isWord
-            || ["pass", "secret", "admin", "test", "1234"].contains { text.containsBytes($0) }
+            || ["pass", "secret", "admin", "test", "1234", "horse battery"].contains { text.containsBytes($0) }
     }
 
     /// Finds the variables with a default, such as `${DB_PASSWORD:-secret}`, in the text of a Compose file.

@@ -70,6 +70,9 @@ enum Passwords {
         guard isSecret(variable), !isOfVendor(variable), !isOfStorage(variable) else { return false }
         // Rails's master key decrypts a file in the image.
         guard variable != "RAILS_MASTER_KEY", !has(variable, anyOf: ["PRIVATE", "HASHED"]) else { return false }
+        // The password of an application's own web interface may be named after its API, as Pi-hole's is.
+        let isOfInterface = has(variable, anyOf: ["WEBSERVER", "WEBUI"]) && has(variable, anyOf: ["API"])
+        if isOfInterface, isPassword(variable) { return true }
         if has(variable, anyOf: clients), !has(variable, anyOf: ["JWT", "SALT", "ROOT", "BASE", "DB"]) { return false }
         return variable == "APP_KEY" || isPassword(variable) || has(variable, anyOf: ownSecrets)
             || has(variable, anyOf: ownPurposes)

@@ -16,6 +16,7 @@ struct SiteRanking {
     /// The ports of official images, whose Compose files often name none.
     private static let imagePorts: [String: Int] = [
         "nginx": 80, "httpd": 80, "wordpress": 80, "mediawiki": 80, "nextcloud": 80, "ghost": 2368,
+        "mattermost-team-edition": 8065, "mattermost-enterprise-edition": 8065,
     ]
     private static let frontWords: Set<String> = ["web", "www", "webserver", "frontend", "ui", "webui", "proxy"]
 

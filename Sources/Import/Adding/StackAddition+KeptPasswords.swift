@@ -101,7 +101,7 @@ extension StackAddition {
         return client.map { "\($0) is not given this password and seems to have it built in" }
     }
 
-    /// Finds an application that relies on its default database password, as Paperless and Odoo do.
+    /// Finds an application that relies on its default database password, as Paperless, Odoo and Plausible do.
     private func clientWithBuiltIn(_ password: String, of server: ServiceConversion, among others: [ServiceConversion])
         -> String?
     {
@@ -116,7 +116,9 @@ extension StackAddition {
                 Passwords.isHost($0.name) && $0.value.bytes(before: ":") == server.name
             }
             let isNamesake = Paths.name(of: other.image).bytes(before: ":") == password
-            if !isFrontEnd, namesServer || isNamesake { client = other.name }
+            let needsServer = other.needs.contains { $0.service == server.name }
+            let assumesDefault = needsServer && password == server.programName
+            if !isFrontEnd, namesServer || isNamesake || assumesDefault { client = other.name }
         }
         return client
     }

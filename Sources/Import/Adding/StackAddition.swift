@@ -99,7 +99,9 @@ package final class StackAddition {
             declareVolumes(convert().services)
             adjust(convert().services)
             offerEstateDatabase(convert().services)
-            reportCredentials(convert().services)
+            let services = convert().services
+            reportCredentials(services)
+            reportOmissions(services)
         }
         convention = { _, _ in nil }
         let last = convert().conversion.allFaults.map { namingEmptyVariables(in: $0) }
