@@ -73,6 +73,10 @@ extension ServiceConversion {
             first.cursor.note("port \(written) is reachable only from the estate's hosts; visitors use the route")
         } else if privatePorts.contains(where: { $0.target == first.target }) {
             first.cursor.note("port \(written) is reachable only from the estate's hosts; clients use the private port")
+        } else if first.isOfDatabase {
+            first.cursor.warn(
+                "the firewall blocks external access to port \(written), and a database should stay closed: remove the port, and use `trivet forward` to reach it from your machine"
+            )
         } else {
             let line =
                 open.isEmpty
@@ -169,4 +173,9 @@ extension ServiceConversion {
 
     private static let everyAddress =
         "the port is published on all host addresses, because Swarm cannot bind to just one; the firewall blocks external access unless `network.open` allows it"
+}
+
+extension ServicePort {
+    /// Whether the container's port is that of MariaDB, PostgreSQL, Redis, Elasticsearch, Memcached or MongoDB.
+    fileprivate var isOfDatabase: Bool { [3306, 5432, 6379, 9200, 11211, 27017].contains(target) }
 }
