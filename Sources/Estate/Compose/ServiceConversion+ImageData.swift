@@ -28,21 +28,28 @@ extension ServiceConversion {
     }
 
     func warnOfUnmountedData() {
-        guard !isJob else { return }
         let place: Cursor = cursor.mappingValue("volumes") ?? cursor
+        for warning in unmountedDataWarnings { place.warn(warning) }
+    }
+
+    /// Describes each directory whose data would be lost, with a remedy.
+    package var unmountedDataWarnings: [String] {
+        guard !isJob else { return [] }
+        var warnings: [String] = []
         for mount in mounts where mount["type"]?.text == "volume" && mount["source"] == nil {
             guard mount["read_only"] == nil, let target = mount["target"]?.text else { continue }
-            place.warn(
+            warnings.append(
                 "the volume at `\(target)` has no name, so its files \(Self.loss); to keep them, use `NAME:\(target)`"
             )
         }
-        guard runsImagesServer, let data = imageData else { return }
+        guard runsImagesServer, let data = imageData else { return warnings }
         let targets: [String] = mounts.compactMap { $0["target"]?.text }
-        guard !targets.contains(where: { data.isKept(byMountAt: $0) }) else { return }
+        guard !targets.contains(where: { data.isKept(byMountAt: $0) }) else { return warnings }
         let target = data.isInVolume ? data.volume : data.directory
-        place.warn(
+        warnings.append(
             "the image keeps its data in `\(data.directory)`, where no volume of this service receives it, so these files \(Self.loss); mount a named volume at `\(target)`"
         )
+        return warnings
     }
 
     /// Whether the service starts the image's server with its usual directory. Database images also serve as clients.

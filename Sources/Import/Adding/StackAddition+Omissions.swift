@@ -14,7 +14,7 @@ extension StackAddition {
         reportCommentedKeys(services)
         reportLocalDatabases(services)
         for service in services {
-            reportDataDirectory(of: service)
+            decisions += service.unmountedDataWarnings.map { "In \(service.name), \($0)." }
             if let route = service.routes.first { reportImageDefaults(of: service, at: origin(of: route.hostName)) }
         }
     }
@@ -64,18 +64,6 @@ extension StackAddition {
         guard isHost || entry.value.containsBytes("://") else { return false }
         let address: String = entry.value.bytes(after: "@") ?? entry.value.bytes(after: "://") ?? entry.value
         return WebAddress(address)?.isLocal == true
-    }
-
-    private func reportDataDirectory(of service: ServiceConversion) {
-        guard service.programName == "postgres", service.output["environment"]?["PGDATA"] == nil else { return }
-        let targets: [String] = service.mounts.compactMap { $0["target"]?.text }
-        let tag: String = Paths.name(of: service.image.bytes(before: "@")).bytes(after: ":") ?? "latest"
-        let major: Int = Int(tag.bytes(before: "-").bytes(before: ".")) ?? 0
-        let hasNewLayout = major >= 18 || tag == "latest" || tag == "alpine"
-        guard hasNewLayout, targets.contains(where: { Paths.isWithin($0, "/var/lib/postgresql/data") }) else { return }
-        decisions.append(
-            "From version 18, PostgreSQL's image does not keep its data in /var/lib/postgresql/data. Mount the volume of \(service.name) at /var/lib/postgresql, or choose an earlier tag."
-        )
     }
 
     private func reportImageDefaults(of service: ServiceConversion, at address: String) {
