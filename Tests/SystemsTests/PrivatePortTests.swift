@@ -109,4 +109,11 @@ import Testing
         #expect(table.withoutPrivatePorts.routes.isEmpty)
         #expect(IngressSettings().names(with: table).isEmpty)
     }
+
+    @Test(arguments: [("6379:6379", false), ("15432:5432", false), ("25:25", true)])
+    func `opening a blocked port is advised unless it is a database's`(ports: String, isAdvised: Bool) throws {
+        let result = check(Self.usual, service: "ports: ['\(ports)']")
+        let warning = try #require(result.notes.first { $0.text.contains("the firewall blocks") })
+        #expect(warning.text.contains("add `open:") == isAdvised)
+    }
 }

@@ -177,5 +177,7 @@ extension ServiceConversion {
 
 extension ServicePort {
     /// Whether the container's port is that of MariaDB, PostgreSQL, Redis, Elasticsearch, Memcached or MongoDB.
-    fileprivate var isOfDatabase: Bool { [3306, 5432, 6379, 9200, 11211, 27017].contains(target) }
+    fileprivate var isOfDatabase: Bool {
+        transport == "tcp" && [3306, 5432, 6379, 9200, 11211, 27017].contains(target)
+    }
 }
