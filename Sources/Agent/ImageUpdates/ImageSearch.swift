@@ -19,7 +19,7 @@ struct ImageSearch {
     /// The digests that this round has resolved, by `path:reference`.
     var digests: [String: String] = [:]
 
-    /// Returns the image to offer, or the running image if there is no update.
+    /// Returns the image to which the services could be updated, or their current image if none is newer.
     mutating func image(for unit: UpdateUnit, now: Date) async throws -> String {
         let running = unit.lead.origin
         var tags = [running.version]
@@ -45,7 +45,8 @@ struct ImageSearch {
         return info
     }
 
-    /// Returns the image of the first tag that is an update. A skipped image is returned only if there is no other.
+    /// Goes through the tags in order, and returns the first image that can replace the running one. An image that the
+    /// operator has skipped is the last choice.
     private mutating func firstUpdate(among tags: [String], for unit: UpdateUnit) async throws -> String {
         let running = unit.lead.origin
         var skipped: String?

@@ -2,7 +2,7 @@ import Escaping
 
 /// The reason why a text is not a schedule.
 struct ScheduleError: Error {
-    /// Nil if the text resembles no schedule at all.
+    /// Explains the mistake. It is nil if the text does not resemble any supported form of schedule.
     var detail: String?
 }
 

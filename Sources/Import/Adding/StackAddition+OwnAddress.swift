@@ -108,7 +108,7 @@ extension StackAddition {
         guard answers.values[name] == nil, let kind = AddressVariable(name, application: site.words) else { return nil }
         let host = site.route.hostName
         guard let address = WebAddress(text) else {
-            // An empty list usually means that there is no restriction.
+            // Leave an empty list of allowed hosts unchanged, because applications usually take it to allow all hosts.
             guard text.isEmpty, kind.isOwn, !kind.mayBeListenAddress, !kind.isList else { return nil }
             return kind.holdsURL ? origin(of: host) : host
         }

@@ -44,7 +44,7 @@ package struct BackupRestore: Sendable, Equatable, Codable {
     package var item: BackupItem
     package var snapshot: Restic.Snapshot
     /// The name of the volume or database to create. For a single path, it is the new file name within the volume.
-    /// For a dump, it is the suffix of ``previousDump``.
+    /// When a dump is restored, the current data is first backed up as `dump/SERVICE@` followed by this name.
     package var into: String
     /// The path to restore within a volume, or nil for the whole volume.
     package var path: String?
