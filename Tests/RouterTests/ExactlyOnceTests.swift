@@ -109,12 +109,15 @@ import Testing
         }
     }
 
-    @Test func `a connection that does not go back to autocommit is given up`() async throws {
-        try await withCluster(refusingClose: true) { client, a, _ in
-            let before = a.opened
+    @Test(arguments: [true, false])
+    func `only a connection that does not go back to autocommit is given up`(isRefused: Bool) async throws {
+        try await withCluster(refusingClose: isRefused) { client, a, _ in
             _ = try await client.ask("INSERT INTO t VALUES (1)")
             _ = try await client.ask("SELECT @@x")
-            #expect(a.opened == before + 1)
+            let writing = try #require(a.connection(of: "INSERT INTO t VALUES (1)"))
+            let reading = try #require(a.connection(of: "SELECT @@x"))
+            let isReplaced = reading !== writing
+            #expect(isReplaced == isRefused)
         }
     }
 

@@ -67,8 +67,8 @@ final class FakeMember: Sendable {
     /// Lets the user `u` in only with this password from now on.
     func demand(password: String) { log.password.withLock { $0 = password } }
 
-    /// Connections that ever were.
-    var opened: Int { log.channels.withLock { $0.count } - 1 }
+    /// The connection on which a statement last arrived.
+    func connection(of statement: String) -> (any Channel)? { log.channelsByStatement.withLock { $0[statement] } }
 
     /// Connections that are open, the router's own among them.
     var connections: Int { log.channels.withLock { $0.count { $0.isActive } } - 1 }
@@ -78,6 +78,7 @@ final class FakeLog: Sendable {
     let asked = Mutex<[String]>([])
     let password = Mutex<String?>(nil)
     let channels = Mutex<[any Channel]>([])
+    let channelsByStatement = Mutex<[String: any Channel]>([:])
 
     func die() {
         for channel in channels.withLock({ $0 }) { channel.close(promise: nil) }
@@ -121,6 +122,8 @@ private final class FakeMemberHandler: ChannelInboundHandler {
             }
             let isQuery = payload.readInteger(as: UInt8.self) == Command.query.rawValue
             let text = isQuery ? String(buffer: payload) : ""
+            let channel = context.channel
+            log.channelsByStatement.withLock { $0[text] = channel }
             log.asked.withLock { $0.append(text) }
             if text.hasPrefix("SELECT LOWER(") {
                 var bytes = ByteBuffer()
