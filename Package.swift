@@ -108,7 +108,8 @@ let package = Package(
             "Agent",
             [
                 "Router", "Systemd", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol",
-                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras,
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", "CZlib", crypto,
+                cryptoExtras,
                 x509, asn1, logging, lifecycle, httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird,
                 hummingbirdCore, hummingbirdTLS, httpTypes,
             ]
@@ -157,7 +158,7 @@ let package = Package(
         module(
             "Platform",
             ["Systems", "SystemsCommon", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping"],
-            files: ["PackageUpdates/packages.sh", "Preflight/inventory.sh"]
+            files: ["LogSearch/search.sh", "PackageUpdates/packages.sh", "Preflight/inventory.sh"]
         ),
         module(
             "Systems",
@@ -235,7 +236,7 @@ let package = Package(
             [
                 "TestSupport", "Systemd", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol",
                 "Engines", "Planning", "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient,
-                nioCore, nioEmbedded, nioPosix, nioTLS,
+                nioCore, nioEmbedded, nioPosix, nioTLS, "Console", "Escaping", hummingbird, httpTypes,
             ],
             exclude: ["Golden"]
         ),

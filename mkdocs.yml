@@ -41,6 +41,8 @@ nav:
           - guides/databases.md
           - guides/jobs.md
           - guides/maintain-application.md
+          - guides/maintenance-page.md
+          - guides/search-logs.md
           - guides/send-mail.md
           - guides/automatic-updates.md
           - guides/remove-images.md
@@ -50,8 +52,11 @@ nav:
           - guides/reference-estate.md
       - Ingress:
           - guides/https.md
+          - guides/routes.md
           - guides/cloudflare-tunnel.md
+          - guides/login.md
           - guides/visitor-addresses.md
+          - guides/requests.md
           - guides/publish-ports.md
           - guides/uploads.md
       - Monitoring:
@@ -103,6 +108,7 @@ nav:
       - internals/failover.md
       - internals/updates.md
       - internals/edge.md
+      - internals/request-log.md
       - internals/files.md
       - internals/database.md
       - internals/backups.md

@@ -26,6 +26,12 @@ package enum ConsoleAPI {
         .post,
         "/v1/console/visitors/:session/leave/everywhere"
     )
+    package static let guest = AgentRoute<NoContent, ConsoleGuest>(.get, "/v1/console/guests/:session")
+    /// Decides a request to a route with a login. The query has `route`, `name` and `pass`.
+    package static let gateCheck = AgentRoute<NoContent, GateVerdict>(.get, "/v1/console/gate")
+    package static let gate = AgentRoute<GateRequest, GateVerdict>(.post, "/v1/console/gate", bodyLimit: 1 << 17)
+    /// Takes a host name, and responds with a cookie that passes its logins for a minute. Only root may ask.
+    package static let probePass = AgentRoute<String, String>(.post, "/v1/console/probe-pass", bodyLimit: 1 << 10)
     /// Returns the reports for one page. With `local=true`, the agent does not fall back on its peers.
     package static let details = AgentRoute<NoContent, ConsoleDetails>(.get, "/v1/console/details")
 

@@ -111,8 +111,10 @@ package struct Wire: Sendable {
     }
 
     /// Sends a GET request and streams the response. The deadline applies only to the headers.
-    package func open(_ path: String, query: [(String, String)] = []) async throws -> StreamedResponse {
-        let response = try await execute(request(.get, path + Escape.query(query), [], nil))
+    package func open(_ path: String, query: [(String, String)] = [], headers: [(String, String)] = []) async throws
+        -> StreamedResponse
+    {
+        let response = try await execute(request(.get, path + Escape.query(query), headers, nil))
         return StreamedResponse(status: Int(response.status.code), body: response.body)
     }
 

@@ -38,6 +38,9 @@ package enum Escape {
     /// Escapes a single line for use inside a single-quoted YAML scalar.
     package static func singleQuotedYAML(_ text: String) -> String { text.escaping(["'": "''"]) }
 
+    /// Escapes braces, so that Caddy expands no placeholder. Caddy ignores escapes in text without an opening brace.
+    package static func caddy(_ text: String) -> String { text.containsBytes("{") ? text.backslashing("{}") : text }
+
     /// Escapes percent signs in the command of a crontab entry.
     package static func cron(_ text: String) -> String { text.backslashing("%") }
 

@@ -109,7 +109,8 @@ extension Workspace {
     private func passwords(of estate: Estate, _ secrets: [String: Secret]) -> [String: Secret] {
         let users = estate.database?.allUsers.map(\.password) ?? []
         let others = (estate.monitoring?.secrets ?? []) + [estate.backup?.password].compactMap(\.self)
-        let names = Set((users + others).map(\.name))
+        var names = Set((users + others).map(\.name))
+        if let dns = estate.edge.acme?.dns { names.insert(dns.secretName) }
         return secrets.filter { names.contains($0.key) }
     }
 }

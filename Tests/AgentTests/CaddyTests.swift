@@ -76,7 +76,7 @@ struct CaddyTests {
         paused.routes = [paused.routes[0]]
         paused.routes[0].isPaused = true
         let text = try CaddyConfiguration.render(paused, port: 80, resolverPort: 9741)
-        #expect(text.contains("The service web of the stack site is paused."))
+        #expect(text.contains("weather.example") && !text.contains("dynamic_upstreams"))
         #expect(!text.contains("try_duration"))
     }
 

@@ -89,6 +89,21 @@ struct ConsoleSessionsTests {
         )
     }
 
+    @Test func `a guest joins once, logs in and out, and never counts as a user of the console`() async throws {
+        let phone = Authenticator()
+        let link = await sessions.link(for: "bob", .guest)
+        _ = try await sessions.enter(phone.answer(link, link: link))
+        #expect(await words { try await sessions.check(link) }.contains("already used"))
+        #expect(await words { _ = try await join(phone) } != "in")
+        let session = try await sessions.enter(phone.answer(sessions.challenge()))
+        #expect(await sessions.holder(ofSession: session)?.role == .guest)
+        #expect(await sessions.visitor(session) == nil)
+        await sessions.leave(session, everywhere: false)
+        #expect(await sessions.holder(ofSession: session) == nil)
+        await people.change { $0.remove("bob") }
+        #expect(await words { _ = try await sessions.enter(phone.answer(sessions.challenge())) } != "in")
+    }
+
     @Test func `a link says whether it still lets in a device before a passkey is made for it`() async throws {
         let (used, old) = (await sessions.link(for: "ann", .view), await sessions.link(for: "ann", .view))
         #expect(await words { try await sessions.check(used) } == "in")

@@ -14,6 +14,32 @@ struct LogSourceTests {
         #expect(HTTPClient.Configuration.singletonConfiguration.timeout.read != nil)
     }
 
+    @Test(arguments: [3, 4_500])
+    func `a period is complete although Docker's since skips rotated files`(count: Int) async throws {
+        let all = ["2026-12-22T04:00:00.1Z old\n"] + [String](repeating: "2026-12-22T05:00:10.1Z new\n", count: count)
+        let stub = StubServer { request in
+            if request.target == "/version" {
+                return .json(#"{"Version":"20","ApiVersion":"1.41","MinAPIVersion":"1.12"}"#)
+            }
+            guard request.target.contains("/logs") else {
+                return .json(#"{"Id":"c1","Name":"/busy","Config":{"Tty":true},"State":{}}"#)
+            }
+            let items: [Substring] = request.target.split(separator: "=")
+            let tail: Int = items.last.flatMap { Int($0) } ?? all.count
+            let depth: Int = request.target.contains("since=") ? 1 : tail
+            let text: String = all.suffix(depth).joined()
+            return .stream(Array(text.utf8))
+        }
+        defer { stub.stop() }
+        let source = LogSource(host: "kestrel", docker: Docker.Client(socket: stub.path), peers: Peers(all: []))
+        let options = Docker.LogOptions(since: "1797915600.000000000")
+        let found = try await source.find(.init(container: "c1", options: options, isLocal: true))
+        let output = Mutex("")
+        try await source.write(found, isLive: false) { lines in output.withLock { $0 += String(buffer: lines) } }
+        let lines = output.withLock { $0 }.split(separator: "\n")
+        #expect(lines.count == count)
+    }
+
     @Test(arguments: [(true, 2), (false, 1)])
     func `a live log that cannot be followed goes on with its newest lines, and any other one is whole`(
         isLive: Bool,

@@ -212,12 +212,13 @@ struct RegistryPollerTests {
 
     @Test func `server errors are counted by route and time, in the log before too`() async throws {
         let fixture = try await Fixture()
-        func line(_ time: Int, _ host: String, _ status: Int) -> String {
-            #"{"ts":\#(time).5,"request":{"host":"\#(host)"},"status":\#(status)}"# + "\n"
+        func line(_ time: Int, _ route: String, _ status: Int, planned: String = "") -> String {
+            #"{"ts":\#(time)500000000,"user_id":"\#(route)\n\#(planned)\n","status":\#(status)}"# + "\n"
         }
         let text = [
-            line(1_800_000_001, "A.example:443", 500), line(1_799_999_999, "a.example", 500),
+            line(1_800_000_001, "a.example", 500), line(1_799_999_999, "a.example", 500),
             line(1_800_000_001, "a.example", 404), line(1_800_000_001, "example", 503),
+            line(1_800_000_001, "a.example/api", 500), line(1_800_000_001, "a.example", 503, planned: "1"),
         ].joined()
         for name in ["errors.log", "errors-2026.log"] {
             try text.write(toFile: "\(fixture.directory)/\(name)", atomically: true, encoding: .utf8)

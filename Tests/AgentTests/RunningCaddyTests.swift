@@ -40,6 +40,7 @@ struct `Debian's Caddy with the edge's configuration` {
             if !hasApplication { servers["application"] = nil }
             for (name, port) in Self.ports { servers[name]?["listen"] = [.string("\(address):\(port)")] }
             document["apps"] = ["http": ["servers": .object(servers)]]
+            document["logging"] = [:]
             try JSONEncoder().encode(document).write(to: URL(filePath: directory["caddy.json"]))
             process.executableURL = URL(filePath: "\(Project.root)/.build/tools/usr/bin/caddy")
             process.arguments = ["run", "--config", directory["caddy.json"]]

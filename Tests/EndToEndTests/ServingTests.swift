@@ -10,7 +10,7 @@ extension EndToEnd.Serving {
         #expect(page.body.contains("The weather on the roof"))
         let nobody = try await lab.ask("nobody.example", edge: "kestrel")
         #expect(nobody.code == 404)
-        #expect(nobody.body.contains("No route leads from this host name"))
+        #expect(nobody.body.contains("There is no page at this address"))
         let status = try await lab.trivet("status")
         status.expect(0).says(
             "all is well",

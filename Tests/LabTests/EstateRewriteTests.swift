@@ -24,6 +24,22 @@ import Testing
         #expect(try EstateRewrite.rewrite(halves[0], for: Self.lab(["kestrel", "merlin"])) == halves[1])
     }
 
+    @Test func `the lab keeps the routes and the page of the edge`() throws {
+        let text = """
+            estate: a
+            hosts: { kestrel: local }
+            edge:
+              acme: {}
+              page: error.html
+              internal: ["*.b.example"]
+              routes: { "*.b.example": { redirect: a.example, temporary: true, headers: { A: null, B: "null" } } }
+            """
+        let rewritten = try EstateRewrite.rewrite(text, for: Self.lab(["kestrel"]))
+        let before = try #require(EstateReader.read(text, file: "").value)
+        #expect(EstateReader.read(rewritten, file: "").value?.edgeRules == before.edgeRules)
+        #expect(rewritten.contains("error.html"))
+    }
+
     @Test func `rewriting twice changes nothing more`() throws {
         let lab = try Self.lab(["kestrel"])
         let once = try EstateRewrite.rewrite("estate: a\nhosts: { kestrel: { ssh: local } }\n", for: lab)

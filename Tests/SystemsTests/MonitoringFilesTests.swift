@@ -92,6 +92,8 @@ struct MonitoringFilesTests {
         Case(alert: .unitFailed, firing: [unit(1)], well: [unit(0)]),
         Case(alert: .swarmNoLeader, firing: ["trivet_agent_table_fresh 0"], well: ["trivet_agent_table_fresh 1"]),
         Case(alert: .routeDown, firing: [route(0)], well: [route(1)]),
+        Case(alert: .routeErrors, firing: requests(good: 90, failed: 10), well: requests(good: 96, failed: 4)),
+        Case(alert: .routeErrors, firing: requests(good: 0, failed: 3), well: requests(good: 0, failed: 1)),
         Case(alert: .serviceDown, firing: service(0, of: 2), well: service(0, of: 0)),
         Case(alert: .serviceShort, firing: service(1, of: 2), well: service(2, of: 2)),
         Case(alert: .serviceCrashes, firing: [tasks("crashes", "0+1")], well: [tasks("crashes", "3")]),
@@ -271,6 +273,10 @@ struct MonitoringFilesTests {
     }
 
     private static func up(_ job: String, _ value: Int) -> String { "up{job=\"\(job)\",instance=\"osprey\"} \(value)" }
+    private static func requests(good: Int, failed: Int) -> [String] {
+        let series = "trivet_route_requests_total{route=\"a.example\",class="
+        return ["\(series)\"2xx\"} 0+\(good)", "\(series)\"5xx\"} 0+\(failed)"]
+    }
     private static func disk(used: Int, _ unit: String = "bytes") -> [String] {
         ["trivet_disk_used_\(unit){path=\"/\"} \(used)", "trivet_disk_size_\(unit){path=\"/\"} 100"]
     }

@@ -28,7 +28,7 @@ struct WeightsTests {
 
     @Test(arguments: [
         "apt-daily-upgrade.service", "cron.service", "trivet-backup.service", "trivet-upgrade.service", "user.slice",
-        "system.slice", "docker-0a1b.scope",
+        "system.slice", "docker-0a1b.scope", "trivet-requests.service",
     ])
     func `containers, people and work that can wait are equals`(unit: String) {
         #expect(text(for: unit)?.contains("Weight") != true)

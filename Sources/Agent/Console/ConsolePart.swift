@@ -75,43 +75,22 @@ struct ConsolePart: AgentPart, StatusContributor {
             let name = try call.parameter("name")
             await sessions.people.change { $0.remove(name) }
         }
+        router.serve(ConsoleAPI.probePass) { call in
+            let name = try await call.body()
+            return ProbePass(name: name, seal: sessions.seal).cookie(at: sessions.now())
+        }
         addCommandRoute(to: router, sessions)
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         guard let sessions else { return }
         ConsoleDetailsReader(context: context).addRoute(to: router)
-        router.serve(ConsoleAPI.challenge) { _ in sessions.challenge() }
-        router.accept(ConsoleAPI.checkLink) { call in
-            let link = try await call.body()
-            do throws(ConsoleSessions.Refusal) {
-                try await sessions.check(link)
-            } catch {
-                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
-            }
+        let table = context.table
+        let gate = RouteGate(sessions: sessions) {
+            if let published = table.board.current { return published.rules }
+            return await table.current()?.rules ?? EdgeRules()
         }
-        router.serve(ConsoleAPI.logIn) { call in
-            guard let answer = try? await call.body() else {
-                throw AgentResponses.Refusal(.badRequest, "this is not a valid passkey response", isPlainText: true)
-            }
-            do throws(ConsoleSessions.Refusal) {
-                return try await sessions.enter(answer)
-            } catch {
-                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
-            }
-        }
-        router.serve(ConsoleAPI.visitor) { call in
-            guard let visitor = await sessions.visitor(try call.parameter("session")) else {
-                throw AgentResponses.Refusal(.unauthorized, "this session has expired", isPlainText: true)
-            }
-            return visitor
-        }
-        router.accept(ConsoleAPI.logOut) { call in
-            await sessions.leave(try call.parameter("session"), everywhere: false)
-        }
-        router.accept(ConsoleAPI.logOutEverywhere) { call in
-            await sessions.leave(try call.parameter("session"), everywhere: true)
-        }
+        LoginHandlers(gate: gate).addRoutes(to: router)
         addCommandRoute(to: router, sessions)
     }
 

@@ -38,7 +38,7 @@ struct ConsoleSessions: Sendable {
         /// Whether the invitation is still valid: not expired, revoked or used.
         func holds(in people: ConsoleUsers, at now: Int) -> Bool {
             end > now && people.rounds[person, default: 0] == round
-                && !people.devices.values.contains { $0.link == number }
+                && !people.allDevices.contains { $0.link == number }
         }
 
         var refusal: Refusal {
@@ -80,7 +80,7 @@ struct ConsoleSessions: Sendable {
         else {
             throw Refusal(words: "the login timed out: reload the page")
         }
-        guard let device = await people.content.devices[answer.device], !device.isRemoved,
+        guard let device = await people.content.device(answer.device), !device.isRemoved,
             answer.isSigned(by: device.key)
         else {
             throw Refusal(
@@ -105,8 +105,8 @@ struct ConsoleSessions: Sendable {
             added: time
         )
         let isNew = await people.change { people in
-            guard link.holds(in: people, at: time), people.devices[answer.device] == nil else { return false }
-            people.devices[answer.device] = device
+            guard link.holds(in: people, at: time), people.device(answer.device) == nil else { return false }
+            people.add(device, id: answer.device)
             return true
         }
         guard isNew else { throw link.refusal }
@@ -114,32 +114,54 @@ struct ConsoleSessions: Sendable {
 
     private func session(of device: String) async -> String {
         let people = await people.content
-        let round = people.round(of: device, of: people.devices[device]?.person ?? "")
+        let round = people.round(of: device, of: people.device(device)?.person ?? "")
         return seal.write("session", [device, round, "\(now())"])
     }
 
-    /// Returns the session's user, or nil if the session is invalid or has expired.
-    func visitor(_ session: String) async -> ConsoleVisitor? {
+    /// The device and person to whom a valid session, ticket or pass was issued.
+    struct Holder: Sendable {
+        var device: String
+        var round: String
+        var person: String
+        var role: ConsoleUsers.Role
+        /// The token's age in seconds.
+        var age: Int
+
+        /// Returns the fields of a new token, which the same logout revokes.
+        func words(at now: Int) -> [String] { [device, round, "\(now)"] }
+    }
+
+    /// Looks up the fields of a verified token. Returns nil if the token has expired or was revoked.
+    func holder(of words: [String], lifetime: Int) async -> Holder? {
+        guard words.count == 3, let begin = Int(words[2]) else { return nil }
         let people = await people.content
-        guard let words = seal.read("session", session), words.count == 3, let device = people.devices[words[0]],
-            !device.isRemoved, words[1] == people.round(of: words[0], of: device.person), let begin = Int(words[2]),
-            now() - begin < Self.month
+        let age = now() - begin
+        guard age < lifetime, let device = people.device(words[0]), !device.isRemoved,
+            words[1] == people.round(of: words[0], of: device.person)
         else { return nil }
-        let isOld = now() - begin > 86400
-        return ConsoleVisitor(
-            person: device.person,
-            role: device.role,
-            fresh: isOld ? await self.session(of: words[0]) : nil
-        )
+        return Holder(device: words[0], round: words[1], person: device.person, role: device.role, age: age)
+    }
+
+    func holder(ofSession session: String) async -> Holder? {
+        await holder(of: seal.read("session", session) ?? [], lifetime: Self.month)
+    }
+
+    /// Returns a new session token if the holder's is more than a day old.
+    func renewal(for holder: Holder) -> String? {
+        holder.age > 86400 ? seal.write("session", holder.words(at: now())) : nil
+    }
+
+    /// Returns the console's user, or nil if the session is invalid, has expired or belongs to a guest.
+    func visitor(_ session: String) async -> ConsoleVisitor? {
+        guard let holder = await holder(ofSession: session), holder.role != .guest else { return nil }
+        return ConsoleVisitor(person: holder.person, role: holder.role, fresh: renewal(for: holder))
     }
 
     /// Logs the user out of this device, or out of all their devices.
     func leave(_ session: String, everywhere: Bool) async {
-        guard let person = await visitor(session)?.person, let device = seal.read("session", session)?.first else {
-            return
-        }
-        await people.change { $0.rounds[everywhere ? person : device, default: 0] += 1 }
+        guard let holder = await holder(ofSession: session) else { return }
+        await people.change { $0.rounds[everywhere ? holder.person : holder.device, default: 0] += 1 }
     }
 
-    private static func number() -> String { Digest.hex((0..<12).map { _ in UInt8.random(in: 0...255) }) }
+    static func number() -> String { Digest.hex((0..<12).map { _ in UInt8.random(in: 0...255) }) }
 }

@@ -29,6 +29,7 @@ struct CaddyController: Service {
                 do {
                     try await feed(&memory)
                     health.note(nil)
+                    health.rulesNumber.store(memory.table?.rulesNumber ?? 0, ordering: .relaxed)
                     backoff.reset()
                 } catch is CancellationError {
                     return
@@ -103,6 +104,8 @@ struct CaddyController: Service {
 final class EdgeHealth: Sendable {
     private let state = Mutex<String?>("Caddy has not been configured yet")
     let loads = Atomic<Int>(0)
+    /// The number of the stored rules that Caddy has loaded.
+    let rulesNumber = Atomic<Int>(0)
 
     var problem: String? { state.withLock { $0 } }
     func note(_ problem: String?) { state.withLock { $0 = problem } }

@@ -8,8 +8,8 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Keeps the certificates identical on all hosts. Caddy on one host obtains and renews them, and the other hosts copy
-/// them.
+/// Keeps the certificates identical on all hosts. One host obtains and renews them with Caddy or lego, and the other
+/// hosts copy them.
 struct CertificateController: Service {
     struct Memory {
         var orders = ACMEHostSelector()
@@ -28,17 +28,29 @@ struct CertificateController: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var memory = Memory()
-            let start = clock.now
-            repeat { await pass(&memory, now: clock.now - start) } while (try? await pause()) != nil
+            await withDiscardingTaskGroup { group in
+                if let files, let acme = wayIn.acme, acme.dns != nil {
+                    let runner = LegoRunner(acme: acme, files: files, board: board, logger: logger)
+                    group.addTask { await runner.run() }
+                }
+                group.addTask { await repeatPasses() }
+            }
         }
+    }
+
+    private func repeatPasses() async {
+        // A test sets this variable, so that it need not wait ten minutes for another host to take over.
+        let seconds = Int(ProcessInfo.processInfo.environment["TRIVET_ACME_TAKEOVER"] ?? "")
+        var memory = Memory(orders: ACMEHostSelector(patience: seconds.map { Duration.seconds($0) }))
+        let start = clock.now
+        repeat { await pass(&memory, now: clock.now - start) } while (try? await pause()) != nil
     }
 
     /// Waits for the next pass: five seconds while a certificate is missing, and up to a minute otherwise.
     private func pause() async throws {
         let missing = wayIn.names(with: await table.current()).subtracting(board.certificates?.names ?? [])
-        try await missing.allSatisfy(Route.isLocalhost)
-            ? table.waitForNextCheck(.seconds(5)) : SharedTimer.wait(.seconds(5))
+        let isWaiting = missing.contains { wayIn.expectsACMECertificate($0) || wayIn.internalNames.contains($0) }
+        try await isWaiting ? SharedTimer.wait(.seconds(5)) : table.waitForNextCheck(.seconds(5))
     }
 
     func pass(_ memory: inout Memory, now: Duration) async {
@@ -53,32 +65,46 @@ struct CertificateController: Service {
             } else if let peer = peers.all.first(where: { $0.name == orderer }) {
                 certificates.source = .host(peer.address)
             }
-            let routes = wayIn.names(with: await table.current())
-            certificates.pairs += files.all().filter { routes.contains($0.name) }.map { entry in
-                EdgeCertificates.Pair(
-                    names: [entry.name],
-                    chain: entry.chain,
-                    key: Secret(entry.key),
-                    until: entry.until
-                )
-            }
+            let current = await table.current()
+            let routes = wayIn.names(with: current)
+            let stored = files.all()
+            certificates.pairs += pairs(for: routes, from: stored)
+            // Without the routes, it is unknown whether a wildcard covers the console's name.
+            let due = orderer == host && current != nil ? dueOrders(for: routes, stored: stored) : []
             if certificates.source == .here {
                 let wanted = routes.union(wayIn.internalNames)
                 certificates.led = memory.settled.next(have: certificates.names, want: wanted, now: now)
             }
-            board.put(certificates, ordering: orderer)
+            board.put(certificates, ordering: orderer, dueOrders: due)
         } else {
             board.put(certificates, ordering: nil)
         }
     }
 
+    private func pairs(for names: Set<String>, from stored: [SharedCertificate]) -> [EdgeCertificates.Pair] {
+        let served = wayIn.servedNames(among: names, stored: Set(stored.map(\.name)))
+        return stored.compactMap { entry -> EdgeCertificates.Pair? in
+            guard let names = served[entry.name] else { return nil }
+            return EdgeCertificates.Pair(names: names, chain: entry.chain, key: Secret(entry.key), until: entry.until)
+        }
+    }
+
+    private func dueOrders(for names: Set<String>, stored: [SharedCertificate]) -> [String] {
+        var lifetimes: [String: CertificateLifetime] = [:]
+        for entry in stored where wayIn.usesDNSChallenge(entry.name) {
+            lifetimes[entry.name] = CertificateFiles.lifetime(of: entry.chain)
+        }
+        return wayIn.dueOrders(among: names, stored: lifetimes, now: Int(Date().timeIntervalSince1970))
+    }
+
     /// Reads the certificate for private names. The estate's certificate authority signs it, and `trivet apply`
     /// installs it.
     private func own() -> [EdgeCertificates.Pair] {
-        guard !wayIn.internalNames.isEmpty, let chain = HostFile.text(EdgeSystem.internalCertificate),
+        let names = wayIn.privatelySignedNames
+        guard !names.isEmpty, let chain = HostFile.text(EdgeSystem.internalCertificate),
             let key = HostFile.text(EdgeSystem.internalKey), let until = CertificateFiles.end(of: chain)
         else { return [] }
-        return [EdgeCertificates.Pair(names: wayIn.internalNames, chain: chain, key: Secret(key), until: until)]
+        return [EdgeCertificates.Pair(names: names, chain: chain, key: Secret(key), until: until)]
     }
 
     private func copyFromPeers(into files: CertificateFiles, from orderer: String?, except silent: Set<String>) async {
@@ -95,7 +121,7 @@ struct CertificateController: Service {
         )
         for reply in answers {
             for known in reply.value ?? [] where known.until != own[known.name]?.until {
-                let route = EdgeAPI.certificate.filling(known.name)
+                let route = EdgeAPI.certificate.filling(CertificateFiles.fileName(of: known.name))
                 guard let entry = try? await peers.ask(reply.peer, route, NoContent()).get(),
                     await isBetter(entry, than: own[entry.name], authorities, isOrdered: reply.peer.name == orderer)
                 else { continue }
@@ -128,6 +154,8 @@ final class ObservableCertificates: Sendable {
     private struct State {
         var certificates: EdgeCertificates?
         var ordering: String?
+        var dueOrders: [String] = []
+        var orderErrors: [String: String] = [:]
     }
 
     private let state = Mutex(State())
@@ -135,7 +163,17 @@ final class ObservableCertificates: Sendable {
     /// The certificates to serve, or nil until the peers have been queried. Caddy keeps its current ones until then.
     var certificates: EdgeCertificates? { state.withLock { $0.certificates } }
     var ordering: String? { state.withLock { $0.ordering } }
-    func put(_ certificates: EdgeCertificates, ordering: String?) {
-        state.withLock { $0 = State(certificates: certificates, ordering: ordering) }
+    /// The names that this host must order by DNS-01.
+    var dueOrders: [String] { state.withLock { $0.dueOrders } }
+    /// The error of the last DNS-01 order, for each name that is still due.
+    var orderErrors: [String: String] { state.withLock { $0.orderErrors } }
+
+    func note(_ error: String?, for name: String) { state.withLock { $0.orderErrors[name] = error } }
+
+    func put(_ certificates: EdgeCertificates, ordering: String?, dueOrders: [String] = []) {
+        state.withLock { state in
+            let errors: [String: String] = state.orderErrors.filter { dueOrders.contains($0.key) }
+            state = State(certificates: certificates, ordering: ordering, dueOrders: dueOrders, orderErrors: errors)
+        }
     }
 }

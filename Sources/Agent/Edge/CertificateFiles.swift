@@ -1,4 +1,5 @@
 import AgentAPI
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -26,11 +27,15 @@ struct CertificateFiles: Sendable {
         return entries ?? []
     }
 
-    func entry(_ name: String) -> SharedCertificate? { try? HostFile.asOwner(of: home) { read(name) } }
+    /// Spells a wildcard as Caddy does in its storage. The result needs no escaping in a URL either.
+    static func fileName(of name: String) -> String { name.replacingBytes("*", with: "wildcard_") }
 
-    private func read(_ name: String) -> SharedCertificate? {
+    func entry(_ fileName: String) -> SharedCertificate? { try? HostFile.asOwner(of: home) { read(fileName) } }
+
+    private func read(_ fileName: String) -> SharedCertificate? {
+        let name = fileName.replacingBytes("wildcard_", with: "*")
         guard Self.isPlain(name) else { return nil }
-        let path = "\(root)/\(name)/\(name)"
+        let path = "\(root)/\(fileName)/\(fileName)"
         guard let chain = HostFile.untrustedText("\(path).crt"), let key = HostFile.untrustedText("\(path).key"),
             let origin = HostFile.untrustedText("\(path).json"), let until = Self.end(of: chain)
         else { return nil }
@@ -41,12 +46,13 @@ struct CertificateFiles: Sendable {
     /// Writes a certificate, its key and its metadata in the layout that Caddy uses.
     func write(_ entry: SharedCertificate) throws {
         guard Self.isPlain(entry.name) else { return }
+        let fileName = Self.fileName(of: entry.name)
         try HostFile.asOwner(of: home) {
-            let directory = "\(root)/\(entry.name)"
+            let directory = "\(root)/\(fileName)"
             try HostFile.makeDirectory(directory, mode: 0o700)
             // Write the certificate last, so that it never appears without its key and metadata.
             for (suffix, text) in [("key", entry.key), ("json", entry.origin), ("crt", entry.chain)] {
-                let path = "\(directory)/\(entry.name).\(suffix)"
+                let path = "\(directory)/\(fileName).\(suffix)"
                 try HostFile.write(path, Array(text.utf8), mode: "0600", owner: nil, group: nil)
             }
         }
@@ -64,7 +70,7 @@ struct CertificateFiles: Sendable {
     /// Checks that a name received from a peer is safe to use in a file path.
     private static func isPlain(_ name: String) -> Bool {
         !name.hasPrefix(".") && !name.isEmpty
-            && name.utf8.allSatisfy { byte in
+            && name.trimmingBytePrefix("*.").utf8.allSatisfy { byte in
                 (48...57).contains(byte) || (97...122).contains(byte) || byte == 45 || byte == 46
             }
     }

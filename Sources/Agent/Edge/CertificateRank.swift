@@ -1,4 +1,5 @@
 import AgentAPI
+import Escaping
 import FoundationEssentials
 import NIOSSL
 import SwiftASN1
@@ -51,9 +52,11 @@ struct CertificateAuthorities {
     private func signed(_ entry: SharedCertificate) async -> Bool {
         let chain = entry.certificates
         guard let leaf = chain.first else { return false }
+        // The policy rejects an asterisk in the host name, so a wildcard is verified with a name that it covers.
+        let hostName = entry.name.replacingBytes("*", with: "any")
         var verifier = Verifier(rootCertificates: store) {
             RFC5280Policy()
-            ServerIdentityPolicy(serverHostname: entry.name, serverIP: nil)
+            ServerIdentityPolicy(serverHostname: hostName, serverIP: nil)
         }
         let result = await verifier.validate(leaf: leaf, intermediates: CertificateStore(chain.dropFirst()))
         return if case .validCertificate = result { true } else { false }

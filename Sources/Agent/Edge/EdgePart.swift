@@ -68,11 +68,19 @@ struct EdgePart: AgentPart, StatusContributor {
     func health() async -> SystemHealth? {
         let host = context.settings.host
         guard state.problem == nil else { return SystemHealth(problems: ["Caddy on \(host) does not respond"]) }
+        if let problem = await context.table.rulesProblem {
+            return SystemHealth(
+                problems: ["\(host) cannot read the routes' rules, so it serves no new routes: \(problem)"],
+                next: "trivet apply    store the rules again"
+            )
+        }
         guard let certificates = board.certificates, certificates.source == .here else { return nil }
         let missing = await missingNames(certificates)
         let endings = certificates.pairs.compactMap(ending)
         guard !missing.isEmpty || !endings.isEmpty else { return nil }
-        let words = await refusals.words(for: missing + endings.map(\.name))
+        let affected: [String] = missing + endings.map(\.name)
+        let fromCaddy = await refusals.words(for: affected.filter { !wayIn.usesDNSChallenge($0) })
+        let words: [String: String] = fromCaddy.merging(board.orderErrors) { _, fromLego in fromLego }
         let problems =
             missing.compactMap { name in words[name].map { "there is no certificate for \(name) yet: \($0)" } }
             + endings.map { name, ending in
@@ -88,15 +96,14 @@ struct EdgePart: AgentPart, StatusContributor {
     /// Describes the expiry of a certificate that is overdue for renewal. Skips private names, which `trivet apply`
     /// renews.
     private func ending(_ pair: EdgeCertificates.Pair) -> (name: String, words: String)? {
-        guard let name = pair.names.first, !wayIn.internalNames.contains(name) else { return nil }
+        guard let name = pair.names.first, wayIn.expectsACMECertificate(name) else { return nil }
         let now = Int(Date().timeIntervalSince1970)
         return CertificateFiles.lifetime(of: pair.chain)?.ending(now: now).map { (name, $0) }
     }
 
     private func missingNames(_ certificates: EdgeCertificates) async -> [String] {
         let names = wayIn.names(with: await context.table.current())
-        return names.subtracting(wayIn.internalNames).subtracting(certificates.pairs.flatMap(\.names))
-            .filter { !Route.isLocalhost($0) }.sorted()
+        return names.subtracting(certificates.names).filter(wayIn.expectsACMECertificate).sorted()
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
@@ -111,17 +118,34 @@ struct EdgePart: AgentPart, StatusContributor {
             }
             return entry
         }
-        router.serve(EdgeAPI.host) { _ in status() }
-        router.serve(EdgeAPI.estate) { _ in
-            let others = await peers.ask(EdgeAPI.host)
+        router.serve(RulesProgress.endpoint) { _ in await progress() }
+        router.serve(EdgeAPI.host) { call in await checkedStatus(if: call.query("check") == "true") }
+        router.serve(EdgeAPI.estate) { call in
+            let checks = call.query("check") == "true"
+            let own = await checkedStatus(if: checks)
+            let others = await peers.ask(EdgeAPI.host.query("check", checks))
             let all = others.map { reply in
                 switch reply.answer {
                 case .success(let status): status
                 case .failure(let failure): EdgeStatus(host: reply.peer.name, problem: failure.description)
                 }
             }
-            return (all + [status()]).sorted { $0.host < $1.host }
+            return (all + [own]).sorted { $0.host < $1.host }
         }
+    }
+
+    private func progress() async -> RulesProgress {
+        let table = await context.table.current()
+        return RulesProgress(inAgent: table?.rulesNumber ?? 0, inCaddy: state.rulesNumber.load(ordering: .relaxed))
+    }
+
+    /// Returns the status, and tests the routes' outside targets on request.
+    private func checkedStatus(if checks: Bool) async -> EdgeStatus {
+        var result = status()
+        if checks, let table = await context.table.current() {
+            result.unreachableTargets = await UpstreamCheck.unreachableTargets(of: table.rules)
+        }
+        return result
     }
 
     private func status() -> EdgeStatus {

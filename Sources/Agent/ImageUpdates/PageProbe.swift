@@ -1,5 +1,6 @@
 import EngineTypes
 import Engines
+import Estate
 import Systems
 
 /// Requests the pages by which an update is judged. Every request goes to Caddy on this host, whatever its URL says.
@@ -36,8 +37,15 @@ struct PageProbe: Sendable {
         // A route that the operator has removed in the meantime does not count against the image.
         guard var visit = PageVisit(check, routes: routes) else { return .good }
         while true {
+            if let cookie = await pass(for: visit.target) { visit.add(cookie: cookie) }
             let wire = edge(for: visit.target.host)
-            guard let response = try? await wire.send(.get, visit.target.path, headers: visit.headers) else {
+            guard
+                let response = try? await wire.send(
+                    .get,
+                    visit.target.path,
+                    headers: visit.headers + [(EdgePages.probeHeader, "update")]
+                )
+            else {
                 try Task.checkCancellation()
                 return visit.withoutResponse
             }
@@ -49,6 +57,15 @@ struct PageProbe: Sendable {
             )
             if let result { return result }
         }
+    }
+
+    /// Returns the cookie that passes the page's login, if it has one. The login's 401 would hide a broken application.
+    private func pass(for page: PageAddress) async -> String? {
+        guard let table = await context.table.current(),
+            let route = RouteKey.receiving(host: page.host, path: page.path, among: table.keys),
+            table.rules.options(of: route.description).login != nil
+        else { return nil }
+        return ProbePass.cookie(for: page.host)
     }
 
     private func edge(for route: String) -> Wire {

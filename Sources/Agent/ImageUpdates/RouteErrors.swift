@@ -1,4 +1,5 @@
 import AgentAPI
+import EngineTypes
 import Engines
 import Escaping
 import FoundationEssentials
@@ -29,17 +30,34 @@ struct RouteErrors: Sendable {
 
     private func own(_ routes: [String], within seconds: Double) async -> Int {
         let since = Date().timeIntervalSince1970 - seconds
-        guard let changed = FileStatus(EdgeSystem.errorLog)?.modified, changed >= since - 1 else { return 0 }
+        guard let changed = FileStatus(RequestLog.caddyFile)?.modified, changed >= since - 1 else { return 0 }
+        async let archived = Self.archived(routes, since: since)
         let result = try? await Shell.run(Self.counting(routes, since: since))
-        return result?.lines.first.flatMap { Int($0) } ?? 0
+        let recent: Int = result?.lines.first.flatMap { Int($0) } ?? 0
+        return await max(recent, archived)
     }
 
-    /// Builds an awk command that counts the errors, so that the agent need not load up to 8 MB of current and rotated
-    /// logs.
-    static func counting(_ routes: [String], since: Double, in log: String = EdgeSystem.errorLog) -> Command {
+    /// Counts the errors in the recorder's archive, if Caddy's log may not reach back far enough. The archive alone
+    /// would miss the errors of the last second.
+    private static func archived(_ routes: [String], since: Double) async -> Int {
+        let rotated = CaddyLogTail().rotated
+        guard !routes.isEmpty, rotated.count >= RequestLog.rotatedFiles, let oldest = FileStatus(rotated[0]),
+            oldest.modified > since
+        else { return 0 }
+        var query = RequestQuery()
+        query.routes = routes
+        query.since = Int(clamping: since * 1000)
+        let report = await answer(within: 1.5) { [query] in try await RequestSearch.inChildProcess(query) }
+        guard let report else { return 0 }
+        return report.totals.values.reduce(0) { $0 + $1.serverErrors }
+    }
+
+    /// Builds an awk command that counts the errors, so that the agent need not load up to 20 MB of current and rotated
+    /// logs. It skips planned outages, for which the field after the route is not empty.
+    static func counting(_ routes: [String], since: Double, in log: String = RequestLog.caddyFile) -> Command {
         let program = #"""
-            /"status":5/ && match($0, /"ts":[0-9.]+/) && substr($0, RSTART + 5, RLENGTH - 5) + 0 >= since + 0 && match($0, /"host":"[^":]+/) {
-                if (index(routes, "," tolower(substr($0, RSTART + 8, RLENGTH - 8)) ",")) count++
+            /"status":5/ && substr($0, 7, 13) / 1000 >= since + 0 && match($0, /"user_id":"[^"\\]+\\n\\n/) {
+                if (index(routes, "," substr($0, RSTART + 11, RLENGTH - 15) ",")) count++
             }
             END { print count + 0 }
             """#

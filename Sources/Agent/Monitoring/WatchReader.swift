@@ -22,7 +22,7 @@ struct WatchReader: Sendable {
         prometheuses = (settings.prometheuses ?? []).map {
             Prometheus.Client(http: context.http, address: $0, port: MonitoringSystem.prometheusPort)
         }
-        internalNames = settings.wayIn?.internalNames ?? []
+        internalNames = settings.wayIn?.privatelySignedNames ?? []
         let port = settings.edgePort == 80 ? "" : ":\(settings.edgePort)"
         base = "http://\(settings.console ?? "")\(port)/heartbeat"
     }

@@ -41,12 +41,15 @@ struct LogSource: Sendable {
         var lines: Docker.Logs
         /// Reopens the log at its newest lines. It is nil if no lines may be skipped.
         var newest: (@Sendable () async throws -> Docker.Logs)?
+        let period: LogPeriod?
 
         init(_ request: Request, _ open: @escaping @Sendable (Docker.LogOptions) async throws -> Docker.Logs)
             async throws
         {
             let options = request.options
-            lines = try await open(options)
+            let period = LogPeriod(options, open: open)
+            self.period = period
+            if let period { lines = try await period.sample() } else { lines = try await open(options) }
             if request.isLive, options.follow { newest = { try await open(options) } }
         }
     }
@@ -164,11 +167,13 @@ struct LogSource: Sendable {
     /// Passes each line to `write`. In live mode, it skips ahead when a program logs faster than its lines can be read.
     private func follow(_ log: Log, _ write: (Docker.LogLine) async throws -> Void) async throws {
         var next: Docker.Logs? = log.lines
+        if let period = log.period { next = try await period.widen(log.lines) }
         while let lines = next {
             next = nil
             let opened = time(ago: 0)
             var count = 0
             for try await var line in lines {
+                if log.period?.includes(line) == false { continue }
                 try await write(line)
                 count += 1
                 // Lines written before the log was opened are always old, so they do not indicate lag.

@@ -11,6 +11,8 @@ struct AgentPaths: Sendable {
     var olderPeers = "/var/lib/trivet/older-peers"
     var heartbeats = "/var/lib/trivet/heartbeats.json"
     var people = "/var/lib/trivet/people.json"
+    var maintenance = "/var/lib/trivet/maintenance.json"
+    var pages = EdgePages.directory
     var plugin = VolumeDriver.socket
     var volumeConfig = VolumeConfig.path
     var volumesHeld = HeldVolumes.path

@@ -1,3 +1,4 @@
+import Estate
 import FoundationEssentials
 import Glibc
 import Hosts
@@ -24,6 +25,20 @@ struct UpstreamCheck: Sendable {
                 status.problem = "the private port is not set up on the hosts: run `trivet apply`"
             }
             return status
+        }
+    }
+
+    /// Returns the routes whose outside targets accept no connection from this host.
+    static func unreachableTargets(of rules: EdgeRules) async -> [String] {
+        let check = UpstreamCheck(deadline: .milliseconds(1500))
+        return await withTaskGroup(of: String?.self, returning: [String].self) { group in
+            for (route, options) in rules.routes {
+                guard let target = options.outside else { continue }
+                group.addTask { await check.probe(target.host, target.port) == .connection ? nil : route }
+            }
+            var routes: [String] = []
+            for await case let route? in group { routes.append(route) }
+            return routes.sorted()
         }
     }
 

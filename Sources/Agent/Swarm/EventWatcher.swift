@@ -7,7 +7,7 @@ import Systems
 /// Follows Docker's event stream, and reconnects when Docker restarts.
 struct EventWatcher: Service {
     static let filters: Docker.Filters = [
-        "type": ["container", "node", "service"],
+        "type": ["container", "node", "service", "config"],
         // Let Docker filter out the exec events, which health checks produce constantly.
         "event": ["create", "start", "die", "kill", "stop", "oom", "health_status", "update", "remove", "destroy"],
     ]
@@ -27,6 +27,7 @@ struct EventWatcher: Service {
                 do {
                     let events = try await docker.events(filters: Self.filters)
                     // Read the current state, because events may have been missed while disconnected.
+                    await keeper.markRulesStale()
                     await keeper.noteActivity()
                     backoff.reset()
                     for try await event in events { await handle(event, &deaths) }
@@ -43,6 +44,12 @@ struct EventWatcher: Service {
 
     func handle(_ event: Docker.Event, _ deaths: inout CrashDetector) async {
         let action = event.action ?? ""
+        if event.type == "config" {
+            guard event.actor?.attributes?["name"]?.hasPrefix(StoredRules.configPrefix) == true else { return }
+            await keeper.markRulesStale()
+            // Workers get no events about configs.
+            outbox.add([])
+        }
         if event.type == "container", let id = event.actor?.id {
             if Self.announcesEnd(event) {
                 await keeper.markStopping([id])

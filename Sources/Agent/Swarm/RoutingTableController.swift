@@ -1,6 +1,7 @@
 import AgentAPI
 import Engines
 import Logging
+import Planning
 import Platform
 import Systems
 
@@ -46,6 +47,9 @@ actor RoutingTableController {
     private(set) var lastPass: ContinuousClock.Instant = .now
     /// The reason why the routing table is stale, or nil if it is current.
     private(set) var problem: String?
+    /// The reason why the routes' rules cannot be read. The table then follows the tasks, but gains no routes.
+    private(set) var rulesProblem: String?
+    private var areRulesStale = true
 
     init(
         reader: SwarmReader,
@@ -107,6 +111,9 @@ actor RoutingTableController {
         wanted.raise()
     }
 
+    /// Makes the next poll read the routes' rules.
+    func markRulesStale() { areRulesStale = true }
+
     /// Waits for the next event or the timeout. It returns immediately during an update or just after an event.
     func awaitActivity(upTo duration: Duration) async throws {
         let subscription = lastActivity.subscribe()
@@ -115,7 +122,8 @@ actor RoutingTableController {
     }
 
     func interval() -> Duration {
-        let isSettled = problem == nil && suspects.current.isEmpty && reading?.isSettled == true
+        let isCurrent = problem == nil && rulesProblem == nil
+        let isSettled = isCurrent && suspects.current.isEmpty && reading?.isSettled == true
         return pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false, isSettled: isSettled)
     }
 
@@ -147,11 +155,16 @@ actor RoutingTableController {
             var fresh = try await reader.read(full: full)
             fresh.view = await ports.complete(fresh.view)
             if full { lastFull = Timestamped(value: fresh.services) }
-            await adopt(fresh)
+            let computed = RoutingTable.compute(from: fresh.view)
+            await adopt(fresh, computed)
             problem = nil
             snapshotTaken.raise()
+            // The tasks are published by now, so a failover never waits for the rules.
+            let haveRoutesChanged = table?.routes != computed.routes
+            if areRulesStale || haveRoutesChanged || full { await readRules(for: computed) }
         } catch let failure as Docker.Failure where failure.code == .notManager {
             reading = nil
+            rulesProblem = nil
             await askPeers(because: failure)
         } catch {
             problem = "\(error)"
@@ -159,9 +172,8 @@ actor RoutingTableController {
         }
     }
 
-    private func adopt(_ fresh: SwarmReader.Reading) async {
+    private func adopt(_ fresh: SwarmReader.Reading, _ computed: RoutingTable) async {
         count(fresh.failures, crashes: fresh.crashes)
-        let computed = RoutingTable.compute(from: fresh.view)
         let isLeader = fresh.nodes.contains { $0.leader && $0.address == reader.settings.address }
         var changes: [SwarmChanges.Change] = []
         if let before = reading, isLeader { changes = SwarmChanges.between(before, fresh) }
@@ -172,7 +184,30 @@ actor RoutingTableController {
         reading = fresh
         readingAvailable.raise()
         lingering.note(computed, after: table, now: .now)
-        take(computed)
+        table = table?.withTasks(of: computed)
+        publish()
+    }
+
+    /// Reads the rules, and publishes the routes with them. Guards are stored before their routes and outlive them, so
+    /// rules that are read after the services cover every route.
+    private func readRules(for computed: RoutingTable) async {
+        areRulesStale = false
+        do {
+            let revision = try await StoredRules.read(from: reader.docker)
+            let known = table?.rulesNumber ?? 0
+            guard revision.number >= known else {
+                throw Failure(.failed, "the Swarm config \(StoredRules.configPrefix)\(known) is missing")
+            }
+            rulesProblem = nil
+            take(computed.applying(revision))
+        } catch {
+            if rulesProblem == nil {
+                logger.warning("cannot read the routes' rules", metadata: ["problem": "\(error)"])
+            }
+            rulesProblem = (error as? Failure)?.what ?? "\(error)"
+            areRulesStale = true
+            if let table { take(table) }
+        }
     }
 
     private func take(_ new: RoutingTable) {
@@ -187,7 +222,7 @@ actor RoutingTableController {
     private func askPeers(because reason: any Error) async {
         if let fresh: RoutingTable = await peers.first(EdgeAPI.table.query("local", true)) {
             problem = nil
-            return take(fresh)
+            return take(table?.following(fresh) ?? fresh)
         }
         logger.debug("no Swarm manager returned the routing table", metadata: ["reason": "\(reason)"])
         guard let stored else { return }

@@ -22,7 +22,8 @@ struct ConsoleAccess {
             )
         }
         if let person = command.add {
-            let role: ConsoleUsers.Role = command.view ? .view : .operate
+            let role: ConsoleUsers.Role = command.guest ? .guest : (command.view ? .view : .operate)
+            if command.guest { try await refuseConsoleUser(person) }
             let link = try await agents.send(ConsoleAPI.invite, ConsoleInvitation(person: person, role: role))
             print(link)
             Terminal.say("open this link on \(person)'s device within 15 minutes; it works only once")
@@ -44,9 +45,19 @@ struct ConsoleAccess {
         }
     }
 
+    /// Refuses to make a guest of somebody whose other devices would still open the console.
+    private func refuseConsoleUser(_ person: String) async throws {
+        guard try await known().contains(where: { $0.person == person && $0.role != .guest }) else { return }
+        throw Failure(
+            .invalid,
+            "\(person) already has a device that opens the console, and can use it for routes too",
+            next: "to make \(person) a guest, first run `trivet console --remove \(person)`"
+        )
+    }
+
     private func known() async throws -> [KnownDevice] {
         let people = try await agents.send(ConsoleAPI.people, NoContent())
-        return people.devices.values.filter { !$0.isRemoved }.sorted { ($0.person, $0.added) < ($1.person, $1.added) }
+        return people.allDevices.filter { !$0.isRemoved }.sorted { ($0.person, $0.added) < ($1.person, $1.added) }
             .map {
                 KnownDevice(person: $0.person, role: $0.role, since: Date(timeIntervalSince1970: Double($0.added)))
             }

@@ -27,6 +27,7 @@ struct ConsoleCommand: AsyncParsableCommand {
               trivet console --port 8000
               trivet console --add ann          invite Ann, who can restart and move services
               trivet console --add bob --read-only   invite Bob with read-only access
+              trivet console --add bob --guest  invite Bob only to the routes whose `login` lists him
               trivet console --users
               trivet console --remove ann       revoke all of Ann's devices
             """
@@ -37,6 +38,7 @@ struct ConsoleCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Print an invitation link for one device of this person.", valueName: "person")) var add:
         String?
     @Flag(name: [.customLong("read-only"), .long], help: "Grant read-only access. Requires --add.") var view = false
+    @Flag(help: "Grant access only to routes with a login, and not to the console. Requires --add.") var guest = false
     @Option(help: ArgumentHelp("Revoke all devices of this person.", valueName: "person")) var remove: String?
     @Flag(name: [.customLong("users"), .long], help: "List the people who can log in to the console on the hosts.")
     var people = false
@@ -51,6 +53,10 @@ struct ConsoleCommand: AsyncParsableCommand {
         if view, add == nil {
             throw ValidationError("--read-only requires --add, as in: trivet console --add bob --read-only")
         }
+        if guest, add == nil {
+            throw ValidationError("--guest requires --add, as in: trivet console --add bob --guest")
+        }
+        if guest, view { throw ValidationError("use only one of --guest and --read-only") }
         if let name = add ?? remove, !ConsoleUsers.isName(name) {
             throw ValidationError(
                 "`\(name)` is not a valid name for a person: use letters, digits, - and _, such as ann-lee"

@@ -15,20 +15,23 @@ struct RoutesCommand: AsyncParsableCommand {
         discussion: """
             This machine resolves each name and requests it from every address, as a browser would. The hosts report the
             state of certificates, Caddy and tasks. In a lab, the command uses the lab's own DNS and certificate
-            authority. Private ports are listed too, but only the hosts check them.
+            authority. Private ports are listed too, but only the hosts check them. Every host connects to the targets
+            outside the Swarm.
 
             Exits with code 1 if a route is broken.
 
             EXAMPLES
               trivet routes
               trivet routes www.weather.example
+              trivet routes weather.example/api
               trivet routes --root ca.pem     trust a private certificate authority
               trivet routes --format json | jq '.[].problems'
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The host name to check. Defaults to all routes.", completion: .estate(.routes)) var name: String?
+    @Argument(help: "The host name or route to check. Defaults to all routes.", completion: .estate(.routes)) var name:
+        String?
     @Option(
         help: ArgumentHelp("Trust only the certificate authorities in this PEM file.", valueName: "file"),
         completion: .file()
@@ -43,12 +46,23 @@ struct RoutesCommand: AsyncParsableCommand {
         let visitor = try await RouteProber.make(for: spec, in: workspace, root: root)
         let client = EstateClient(context)
         async let edges = Self.edges(client)
-        let routes = try await client.status().routes.filter { name == nil || $0.host == name?.lowercased() }
+        var all = try await client.status().routes
+        if spec.edgeRules.routes.values.contains(where: { !$0.needsService }) {
+            let table = try await client.get(EdgeAPI.table)
+            all += table.edgeRoutes.map { RouteStatus(host: $0, service: "", upstreams: 0) }
+        }
+        let routes = Self.selecting(name, from: all).sorted { $0.host < $1.host }
         guard name == nil || !routes.isEmpty else {
             throw Failure(.invalid, "no route is called \(name ?? "")", next: "`trivet routes` lists them all")
         }
         let sites = routes.filter { $0.privatePort == nil }
-        let looks = await visitor.looks(at: sites.map(\.host), of: spec)
+        let passes = await RouteProber.passes(for: sites.map(\.host), of: spec, from: client)
+        var looks = await visitor.looks(at: sites.map(\.host), of: spec, passes: passes)
+        let notices: [MaintenanceNotice] = (try? await client.get(MaintenanceAPI.state))?.notices ?? []
+        for site in sites where notices.contains(where: { $0.covers(site.host) }) {
+            looks[site.host]?.isInMaintenance = true
+            Terminal.say("\(site.host) shows a maintenance page")
+        }
         let tunnels =
             spec.edge.cloudflare == nil ? [] : try await client.get(TunnelAPI.estate)
         let known = try await edges
@@ -60,10 +74,17 @@ struct RoutesCommand: AsyncParsableCommand {
         if reports.contains(where: { !$0.problems.isEmpty }) { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 
+    /// Returns the route with this path, or all routes of this host name.
+    static func selecting(_ text: String?, from routes: [RouteStatus]) -> [RouteStatus] {
+        guard let text else { return routes }
+        let wanted: String = RouteKey(parsing: text)?.description ?? text
+        return routes.filter { $0.host == wanted || RouteKey($0.host).name == wanted }
+    }
+
     /// Fetches the state of Caddy on every host. Returns an empty list if the agents are too old to report it.
     private static func edges(_ client: EstateClient) async throws -> [EdgeStatus] {
         do {
-            return try await client.get(EdgeAPI.estate)
+            return try await client.get(EdgeAPI.estate.query("check", true))
         } catch let failure as Failure where failure.kind == .refused {
             Terminal.say("the agents are too old to report certificates: run `trivet apply` to upgrade them")
             return []
@@ -89,8 +110,9 @@ extension RouteReport: Listable {
     /// The table shows only the first address. The JSON output has all addresses and the service.
     var cells: [String] {
         let others = addresses.count > 1 ? " +\(addresses.count - 1)" : ""
+        let count: String = service.isEmpty ? "-" : "\(tasks)"
         return [
-            name, words, certificate, (addresses.first ?? "-") + others, answer.map(String.init) ?? "-", "\(tasks)",
+            name, words, certificate, (addresses.first ?? "-") + others, answer.map(String.init) ?? "-", count,
         ]
     }
 

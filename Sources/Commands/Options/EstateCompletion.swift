@@ -16,7 +16,7 @@ enum EstateCompletion {
         case .jobs: return estate.jobs.map(\.name)
         case .databases: return estate.database?.databases.map(\.name) ?? []
         case .users: return estate.database?.allUsers.map(\.name) ?? []
-        case .routes: return estate.stacks.flatMap { $0.routes.map(\.hostName) }
+        case .routes: return estate.routeKeys.map(\.description)
         case .services, .volumes:
             let stacks = EstateCheck.check(estateText: text, file: "", files: workspace.files, secretNames: nil).stacks
             return stacks.flatMap { stack in

@@ -34,7 +34,8 @@ package struct TrivetCommand: AsyncParsableCommand {
                 name: "Operation",
                 subcommands: [
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
-                    ExecCommand.self, RunCommand.self, ForwardCommand.self,
+                    RequestsCommand.self,
+                    ExecCommand.self, RunCommand.self, ForwardCommand.self, MaintenanceCommand.self,
                     ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
                     EventsCommand.self, AlertsCommand.self, MetricsCommand.self,
                     VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self, ServerCommand.self,
@@ -48,6 +49,8 @@ package struct TrivetCommand: AsyncParsableCommand {
                 subcommands: [
                     AgentCommand.self, RouterCommand.self, HostSessionCommand.self,
                     VolumeStandInCommand.self, DatabaseChangesCommand.self, HandOverLeadCommand.self,
+                    RequestRecorderCommand.self,
+                    DNSChallengeCommand.self,
                 ]
             ),
         ]

@@ -28,6 +28,7 @@ function renew(old, fresh) {
 // Only one fetch runs at a time. A change during a fetch triggers another one afterwards.
 let asked = false, changed = false;
 async function refresh() {
+  if (document.querySelector("[data-static]")) return;
   changed = true;
   if (asked) return;
   asked = true;
@@ -264,7 +265,9 @@ async function enter() {
       proof: base64(response.signature ?? response.getPublicKey()),
     });
     const answer = await fetch("/enter", { method: "POST", body });
-    if (answer.ok) location.assign(link ? "/" : location.pathname + location.search);
+    // A reload keeps the fragment of the site's address, which the browser carries through the redirects.
+    if (answer.ok && location.pathname === "/pass") location.reload();
+    else if (answer.ok) location.assign(link ? "/" : location.pathname + location.search);
     else said.textContent = await answer.text();
   } catch (problem) {
     said.textContent = problem.message;

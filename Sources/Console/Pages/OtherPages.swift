@@ -1,3 +1,4 @@
+import Estate
 import FoundationEssentials
 import Planning
 import Platform
@@ -45,7 +46,7 @@ struct RoutesPage: Page {
                 """
         }
         let rows = snapshot.status.routes.map { route -> HTML in
-            let validity = certificate(of: route.host, snapshot, now)
+            let validity = certificate(of: RouteKey(route.host).name, snapshot, now)
             return Self.row(route, snapshot, "<td>\(PageText.service(route.service))</td><td>\(validity)</td>")
         }
         return """
@@ -57,6 +58,7 @@ struct RoutesPage: Page {
 
     /// Returns a link that opens the site in a new tab, without a referrer or access to the console's window.
     static func link(_ name: String, _ snapshot: Snapshot) -> HTML {
+        if RouteKey(name).isWildcard { return "<code>\(name)</code>" }
         let address = snapshot.sites[name] ?? "https://\(name)/"
         return "<a class=\"do\" href=\"\(address)\" target=\"_blank\" rel=\"noopener noreferrer\">\(name)</a>"
     }

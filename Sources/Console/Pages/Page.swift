@@ -23,7 +23,7 @@ enum Frame {
     /// The pages in the menu. Adding a page here also registers its route.
     static let pages: [any Page] = [
         StatusPage(), ServicesPage(), HostsPage(), RoutesPage(), DataPage(), BackupsPage(), AlertsPage(), EventsPage(),
-        TerminalsPage(), MetricsPage(), JobsPage(), UpdatesPage(),
+        TerminalsPage(), MetricsPage(), JobsPage(), UpdatesPage(), LogSearchPage(),
     ]
 
     static func render(_ page: some Page, _ snapshot: Snapshot, now: Date) -> HTML {

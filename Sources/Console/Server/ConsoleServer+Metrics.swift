@@ -14,6 +14,7 @@ extension ConsoleServer {
 
     private struct QueryForm: Decodable {
         var query: String?
+        var route: String?
         var since: String?
     }
 
@@ -26,6 +27,25 @@ extension ConsoleServer {
         var page = MetricsPage(query: form?.query ?? "")
         if let period = form?.since, MetricsPage.periods.contains(period) { page.period = period }
         return try await show(withGraphs(page), to: request)
+    }
+
+    func showTraffic(to request: Request) async throws -> Response {
+        guard login.isOwn(request.head.authority) else { return Self.refusal }
+        guard try await login.visitor(request) != nil else { return await login.loginResponse(request) }
+        let form = try? URLEncodedFormDecoder().decode(QueryForm.self, from: request.uri.query ?? "")
+        var page = TrafficPage(route: form?.route ?? "")
+        if let period = form?.since, MetricsPage.periods.contains(period) { page.period = period }
+        page.graphs = await graphs(of: page.queries, period: page.period)
+        return try await show(page, to: request)
+    }
+
+    private func graphs(of queries: [String], period: String) async -> [String: MetricGraph] {
+        await withTaskGroup(of: MetricsPage.self) { group in
+            for query in queries { group.addTask { await withGraphs(MetricsPage(query: query, period: period)) } }
+            var found: [String: MetricGraph] = [:]
+            for await page in group { found[page.query] = page.graphs.first }
+            return found
+        }
     }
 
     private func withGraphs(_ empty: MetricsPage) async -> MetricsPage {

@@ -149,7 +149,9 @@ struct ConsoleServer: Sendable {
         router.get("trivet.js") { _, _ in Self.answer(Assets.script, type: "text/javascript; charset=utf-8") }
         router.get("favicon.ico") { _, _ in Self.answer(Assets.icon, type: "image/svg+xml") }
         router.get(RouterPath(MetricsPage.path)) { request, _ in try await showMetrics(to: request) }
-        for page in Frame.pages where !(page is MetricsPage) {
+        router.get(RouterPath(LogSearchPage.path)) { request, _ in try await showLogSearch(to: request) }
+        router.get(RouterPath(TrafficPage.path)) { request, _ in try await showTraffic(to: request) }
+        for page in Frame.pages where !(page is MetricsPage || page is RoutesPage) && !(page is LogSearchPage) {
             router.get(RouterPath(type(of: page).path)) { request, _ in try await show(page, to: request) }
         }
         router.get("find") { request, _ in

@@ -9,8 +9,8 @@ import Logging
 import NIOCore
 import Systems
 
-/// The server behind Caddy on each host, which handles the console, heartbeats and webhooks. It parses untrusted
-/// requests without privileges, and forwards only valid ones to the agent.
+/// The server behind Caddy on each host, which handles the console, logins, heartbeats and webhooks. It parses
+/// untrusted requests without privileges, and forwards only valid ones to the agent.
 package enum EdgeConsole {
     /// Runs the server until it receives SIGTERM or SIGINT.
     ///
@@ -26,7 +26,7 @@ package enum EdgeConsole {
         var logger = Logger(label: "trivet") { label in StreamLogHandler.standardError(label: label) }
         // Broken connections are not worth logging.
         logger.logLevel = .critical
-        let http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+        let http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration(connections: 256))
         defer { http.shutdown { _ in } }
         let router = Router(context: ConsoleRequestContext.self)
         Relay(agent: Wire(http: http, socket: agent, deadline: .seconds(30))).addRoutes(to: router)
@@ -39,6 +39,15 @@ package enum EdgeConsole {
             )
         }
         console?.addRoutes(to: router)
+        // The logins have their own connections, so that followed logs and a site's visitors cannot starve each other.
+        let gateHTTP = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration(connections: 64))
+        defer { gateHTTP.shutdown { _ in } }
+        if let name {
+            let wire = Wire(http: gateHTTP, socket: agent, deadline: .seconds(15))
+            GateServer(login: PasskeyLogin(name: name, agent: wire), agent: GateClient(agent: wire)).addRoutes(
+                to: router
+            )
+        }
         let application = Application(
             router: router,
             configuration: .init(address: .unixDomainSocket(path: socket)),
@@ -54,9 +63,9 @@ package enum EdgeConsole {
     }
 
     /// The HTTP client's settings. Each followed log holds a connection to the agent, which may be idle for hours.
-    private static var configuration: HTTPClient.Configuration {
+    private static func configuration(connections: Int) -> HTTPClient.Configuration {
         var configuration = HTTPClient.Configuration()
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
+        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = connections
         configuration.connectionPool.retryConnectionEstablishment = false
         configuration.httpVersion = .http1Only
         return configuration

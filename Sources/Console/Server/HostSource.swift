@@ -10,14 +10,17 @@ import Systems
 /// The backend of the console on a host. It sends all requests to the local agent.
 struct HostSource: ConsoleSource {
     let agent: Wire
-    /// A connection to the agent with a long timeout, for actions that take minutes.
+    /// A connection to the agent with a long timeout, for actions and log searches.
     let orders: Wire
 
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {
         try await Snapshot.follow(ask: { try await agent.send(.get, $0).text }, hear: hear)
     }
 
-    func text(at target: String) async throws -> String { try await agent.send(.get, target).text }
+    func text(at target: String) async throws -> String {
+        let wire = LogSearchAPI.isSearch(target) ? orders : agent
+        return try await wire.send(.get, target).text
+    }
 
     func withLogs(_ body: @escaping @Sendable (@escaping LogFetch) async throws -> Void) async throws {
         try await body(lines)

@@ -22,6 +22,7 @@ struct PasskeyLogin: ConsoleLogin {
         }
         guard answer.status == 200 else { return nil }
         let known = try StatusCoding.decoder().decode(ConsoleVisitor.self, from: Data(answer.body))
+        guard known.role != .guest else { return nil }
         return Visitor(
             name: known.person,
             rights: known.role == .operate ? .services : .reading,
@@ -31,12 +32,24 @@ struct PasskeyLogin: ConsoleLogin {
     }
 
     func loginResponse(_ request: Request) async -> Response {
+        guard let guest = await guest(request) else { return await passkeyPrompt(title: "Log in") }
+        return ConsoleServer.page(GatePage.sites(of: guest), status: .forbidden)
+    }
+
+    private func guest(_ request: Request) async -> ConsoleGuest? {
+        guard let session = session(request),
+            let answer = try? await agent.send(.get, ConsoleAPI.guest.filling(session).target), answer.status == 200
+        else { return nil }
+        return try? StatusCoding.decoder().decode(ConsoleGuest.self, from: Data(answer.body))
+    }
+
+    func passkeyPrompt(title: String) async -> Response {
         let challenge = try? await agent.send(.get, ConsoleAPI.challenge.target).text
         let text: HTML = """
             <p data-passkey="\(challenge ?? "")"><button class="button main">Log in with a passkey</button></p><p role="status"></p>
             <p class="soft">A new device needs a link, which <code>trivet console --add NAME</code> prints.</p>
             """
-        return ConsoleServer.page(Frame.plain("Log in", text), status: .unauthorized)
+        return ConsoleServer.page(Frame.plain(title, text), status: .unauthorized)
     }
 
     func addRoutes(to router: Router<ConsoleRequestContext>) {
@@ -83,13 +96,13 @@ struct PasskeyLogin: ConsoleLogin {
         }
     }
 
-    private func session(_ request: Request) -> String? {
+    func session(_ request: Request) -> String? {
         LocalSessions.cookie(Self.cookie, in: request.headers[.cookie]).flatMap { ConsoleUsers.isPlain($0) ? $0 : nil }
     }
 
     /// Builds the session cookie. It uses `SameSite=Lax`, so that a user who follows a link in an alert stays logged
-    /// in.
-    private static func sessionCookie(_ session: String) -> String {
+    /// in, and so that a site on another domain can redirect here for its login.
+    static func sessionCookie(_ session: String) -> String {
         "\(cookie)=\(session); Secure; HttpOnly; SameSite=Lax; Path=/; Max-Age=2592000"
     }
 }

@@ -24,10 +24,18 @@ package enum Web {
             }
         }
 
-        /// Requests `/` of the site `name` from `address` and returns the HTTP status. Redirects are not followed.
-        package func ask(_ name: String, at address: String, port: Int, isSecure: Bool) async throws -> Int {
+        /// Requests a page of the site `name` from `address` and returns the HTTP status. Redirects are not followed.
+        package func ask(
+            _ name: String,
+            path: String = "/",
+            cookie: String? = nil,
+            at address: String,
+            port: Int,
+            isSecure: Bool
+        ) async throws -> Int {
             let place = "\(isSecure ? "https" : "http")://\(name)" + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
-            return try await with(place, dns: [name: address]) { try await $0.open("/").status }
+            let headers: [(String, String)] = cookie.map { [("Cookie", $0)] } ?? []
+            return try await with(place, dns: [name: address]) { try await $0.open(path, headers: headers).status }
         }
 
         /// Sends a GET request and returns the response body.

@@ -40,6 +40,7 @@ package enum EstateCheck {
         guard let estate = reading.value ?? parsed.draft else { return result }
         result.faults += TimeZoneReader.faults(of: estate, files: files, places: reading.places)
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
+        addEdgeFiles(of: estate, files: files, places: reading.places, to: &result)
         addRules(of: estate, files: files, places: reading.places, to: &result)
         let placeholders = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in
             first

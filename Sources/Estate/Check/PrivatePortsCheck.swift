@@ -81,7 +81,7 @@ struct PrivatePortsCheck {
             let names = "\(route.service) \(image)".lowercased()
             report(
                 "a route carries only HTTP, but port \(route.port) is for \(name)",
-                at: "stacks.\(stack.name).routes.\(route.hostName)",
+                at: "stacks.\(stack.name).routes.\(route.key)",
                 isCertain: names.containsBytes("ftp") || names.containsBytes("ssh")
             )
         }

@@ -85,7 +85,7 @@ extension StackConversion {
 
     private func checkNamed(services: [String], written: [String]) {
         let named =
-            spec.routes.map { (path: "routes.\($0.hostName)", service: $0.service, what: "the route") }
+            spec.routes.map { (path: "routes.\($0.key)", service: $0.service, what: "the route") }
             + spec.metrics.map { (path: "metrics.\($0.service)", service: $0.service, what: "its metrics") }
             + spec.updateRule.tags.keys.filter { !$0.isEmpty }.map {
                 (path: "update.tags.\($0)", service: $0, what: "its tags")

@@ -94,7 +94,7 @@ struct StackRendering {
         labels[Labels.estate] = stack.estate.name
         labels[Labels.update] = stack.spec.updatePolicy(of: service.name).rawValue
         if !service.routes.isEmpty {
-            labels[Labels.routes] = service.routes.map { "\($0.hostName):\($0.port)" }.joined(separator: " ")
+            labels[Labels.routes] = service.routes.map { "\($0.key):\($0.port)" }.joined(separator: " ")
         }
         labels[Labels.privatePorts] = service.privatePortsLabel
         if let metrics = service.metrics { labels[Labels.metrics] = "\(metrics.port)\(metrics.path)" }

@@ -7,16 +7,20 @@ enum EdgeReader {
         guard
             let mapping = cursor.mapping(
                 "`edge: acme`, or `edge: { acme: { email: ops@weather.example } }`",
-                known: ["port", "cloudflare", "acme", "internal"]
+                known: ["port", "cloudflare", "acme", "internal", "routes", "page"]
             )
         else { return EdgeSpec() }
         let names = mapping["internal"]?.list("a list of names, such as `internal: [console.weather.internal]`") ?? []
-        let spec = EdgeSpec(
+        var spec = EdgeSpec(
             port: mapping["port"]?.port("a number from 1 to 65535, such as `port: 80`") ?? 80,
             cloudflare: mapping["cloudflare"].flatMap(cloudflare),
             acme: mapping["acme"].flatMap(acme),
-            internalNames: names.compactMap { hostName($0, "a route's name, such as `console.weather.internal`") }
+            internalNames: names.compactMap {
+                $0.hostName("a route's name, such as `console.weather.internal`", allowsWildcard: true)
+            }
         )
+        spec.routes = mapping["routes"].map(RoutesReader.ofEdge) ?? []
+        spec.pageFile = mapping["page"]?.edgeFile("an HTML file, such as `page: error.html`")
         if let acme = mapping["acme"], mapping["cloudflare"] != nil {
             acme.fault(
                 "`acme` opens ports that `cloudflare` makes unnecessary",
@@ -32,13 +36,17 @@ enum EdgeReader {
     /// Parses `console:` and returns the host name of Trivet's web console.
     static func console(_ cursor: Cursor) -> String? {
         let example = "`console: { name: console.weather.example }`"
-        return cursor.mapping(example, known: ["name"])?.require("name", "add \(example)").flatMap {
-            hostName($0, "the console's host name, such as `name: console.weather.example`")
+        return cursor.mapping(example, known: ["name", "groups"])?.require("name", "add \(example)").flatMap {
+            $0.hostName("the console's host name, such as `name: console.weather.example`")
         }
     }
 
     private static func acme(_ cursor: Cursor) -> ACMESpec? {
-        guard let mapping = cursor.mapping("`acme: { email: ops@weather.example }`", known: ["email", "ca", "root"])
+        guard
+            let mapping = cursor.mapping(
+                "`acme: { email: ops@weather.example }`",
+                known: ["email", "ca", "root", "dns"]
+            )
         else { return nil }
         let email = mapping["email"]?.text(
             "an email address, such as `email: ops@weather.example`",
@@ -53,7 +61,8 @@ enum EdgeReader {
         return ACMESpec(
             email: email,
             directory: directory ?? ACMESpec.letsEncrypt,
-            root: mapping["root"]?.text("a PEM file next to the estate file, such as `root: ca.pem`")
+            root: mapping["root"]?.text("a PEM file next to the estate file, such as `root: ca.pem`"),
+            dns: DNSChallengeReader.read(in: mapping)
         )
     }
 
@@ -82,7 +91,7 @@ enum EdgeReader {
         )
         return CloudflareSpec(
             account: account ?? "",
-            zones: zones.compactMap { hostName($0, "a domain, such as `weather.example`") }.sorted(),
+            zones: zones.compactMap { $0.hostName("a domain, such as `weather.example`") }.sorted(),
             token: token ?? SecretReference("cloudflare"),
             network: network == "true",
             protected: (mapping["protect"].map(protected) ?? []).sorted { $0.hostName < $1.hostName }
@@ -99,7 +108,7 @@ enum EdgeReader {
                 entry.value.fault("the list of allowed users is empty", "add at least one email address")
             }
             return ProtectedName(
-                hostName: entry.key.lowercased(),
+                hostName: entry.routeKey.name,
                 people: people.compactMap { person in
                     person.text(
                         "an email address, or `\"@weather.example\"` for a whole domain",
@@ -109,10 +118,5 @@ enum EdgeReader {
                 }
             )
         }
-    }
-
-    private static func hostName(_ cursor: Cursor, _ example: String) -> String? {
-        cursor.text(example, where: { Names.isHostName($0.lowercased()) }, { "`\($0)` is not a host name" })?
-            .lowercased()
     }
 }

@@ -57,7 +57,7 @@ package enum EstateReader {
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
         "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance", "cloud",
-        "timeout_factor", "timezone",
+        "timeout_factor", "timezone", "logs",
     ]
     private static let smallest = "`estate: my-estate` and `hosts: { box: local }`"
 
@@ -89,9 +89,11 @@ package enum EstateReader {
             backup: mapping["backup"].flatMap(BackupReader.read),
             consoleName: mapping["console"].flatMap(EdgeReader.console)
         )
+        estate.consoleGroups = mapping["console"]?.mappingValue("groups").map(RouteGuardsReader.groups) ?? [:]
         estate.timezone = mapping["timezone"].flatMap(TimeZoneReader.read)
         if let cursor = mapping["jobs"] { estate.jobs = JobsReader.read(cursor, timezone: estate.timezone) }
         if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
+        if let cursor = mapping["logs"] { estate.logs = LogSettingsReader.read(cursor) }
         estate.cloud = mapping["cloud"].flatMap(CloudReader.read)
         estate.timeoutFactor = mapping["timeout_factor"].flatMap(timeoutFactor) ?? 1
         EstateValidator(estate: estate, hosts: hosts, root: mapping).check()

@@ -3,13 +3,19 @@ extension EstateValidator {
         closedRoutes()
         guard let edge = root["edge"] else { return }
         let routes = Set(estate.routeNames)
-        for name in edge.mappingValue("internal")?.items ?? [] {
-            guard case .scalar(let text, _) = name.node.content, !routes.contains(text.lowercased()) else { continue }
-            name.fault("no route is called `\(text)`", "use the host name of a stack's route, or remove it")
+        let publicRoutes = routes.subtracting(estate.edge.internalNames)
+        for item in edge.mappingValue("internal")?.items ?? [] {
+            guard let text = item.node.text else { continue }
+            guard let name = HostName.ascii(text), routes.contains(name) else {
+                item.fault("no route is called `\(text)`", "use the host name of a stack's route, or remove it")
+                continue
+            }
+            refuseWildcard(name, matching: publicRoutes, at: item)
         }
         guard let spec = estate.edge.cloudflare, let cursor = edge.mappingValue("cloudflare") else { return }
         for entry in cursor.mappingValue("protect")?.entries ?? [] {
-            let name = entry.key.lowercased()
+            let name = HostName.ascii(entry.key) ?? entry.key
+            refuseWildcard(name, matching: routes, at: entry.name)
             if !routes.contains(name) {
                 entry.name.fault(
                     "no route is called `\(entry.key)`",
@@ -31,13 +37,23 @@ extension EstateValidator {
         publicNames(spec)
     }
 
+    /// Reports a restricted wildcard whose restriction would also apply to a name with different settings.
+    private func refuseWildcard(_ name: String, matching others: Set<String>, at place: Cursor) {
+        let key = RouteKey(name: name)
+        guard key.isWildcard, let other = others.filter({ $0 != name && key.matches(name: $0) }).min() else { return }
+        place.fault(
+            "`\(name)` would also restrict `\(other)`",
+            "move one of them to another domain, or guard the wildcard's route with `login` or `allow` instead"
+        )
+    }
+
     /// Warns about routes that the firewall blocks because no ingress is configured. Internal and `.localhost` names
     /// are exempt, since they are not meant to be public.
     private func closedRoutes() {
         guard estate.edge.acme == nil, estate.edge.cloudflare == nil else { return }
-        let routes = (root["stacks"]?.entries ?? []).flatMap { $0.value.mappingValue("routes")?.entries ?? [] }
-        let closed = routes.filter { route in
-            !estate.edge.internalNames.contains(route.key.lowercased()) && !Route.isLocalhost(route.key)
+        let closed = routeEntries.filter { route in
+            let name = route.routeKey.name
+            return !estate.edge.internalNames.contains(name) && !Route.isLocalhost(name)
         }
         guard let first = closed.first else { return }
         let names = closed.count == 1 ? "`\(first.key)`" : "`\(first.key)` and \(closed.count - 1) more"
@@ -64,12 +80,11 @@ extension EstateValidator {
     /// Checks that each route is in a Cloudflare zone and at most one subdomain deep, which is all that Cloudflare's
     /// free certificates cover.
     private func publicNames(_ spec: CloudflareSpec) {
-        let stacks = root["stacks"]?.entries ?? []
-        let routes = stacks.flatMap { $0.value.mappingValue("routes")?.entries ?? [] }.map { ($0.key, $0.name) }
+        let routes = routeEntries.map { ($0.key, $0.name) }
         let console = root["console"]?.mappingValue("name").flatMap { cursor in estate.consoleName.map { ($0, cursor) }
         }
         for (written, place) in routes + [console].compactMap(\.self) {
-            let name = written.lowercased()
+            let name = RouteKey(parsing: written)?.name ?? written.lowercased()
             guard let zone = spec.zone(of: name) else {
                 if !estate.edge.internalNames.contains(name) {
                     place.warn(

@@ -16,6 +16,7 @@ struct EstateValidator {
         storage()
         database()
         edge()
+        wildcardCertificates()
         console()
         monitoring()
         backup()
@@ -102,22 +103,6 @@ struct EstateValidator {
                 "the service address `\(service)` is the address of `\(host.host.name)`",
                 remedy
             )
-        }
-    }
-
-    private func routes() {
-        var seen: [String: String] = [:]
-        for stack in root["stacks"]?.entries ?? [] {
-            for route in stack.value.mappingValue("routes")?.entries ?? [] {
-                let name = route.key.lowercased()
-                if let other = seen[name] {
-                    route.name.fault(
-                        "`\(route.key)` is already a route of `\(other)`",
-                        "use each host name for only one route"
-                    )
-                }
-                seen[name] = seen[name] ?? stack.key
-            }
         }
     }
 

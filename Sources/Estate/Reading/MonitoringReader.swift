@@ -67,18 +67,14 @@ enum MonitoringReader {
     private static func grafana(_ cursor: Cursor) -> (name: String?, image: String?) {
         cursor.faults.note(secret: StackSpec.grafanaSecret.name, path: cursor.path, at: cursor.position)
         let example = "a host name for Grafana, such as `grafana: dashboards.weather.example`"
-        func hostName(_ cursor: Cursor) -> String? {
-            let isValid = { (text: String) in Names.isHostName(text.lowercased()) }
-            return cursor.text(example, where: isValid, { "`\($0)` is not a host name" })?.lowercased()
-        }
-        guard case .mapping = cursor.node.content else { return (hostName(cursor), nil) }
+        guard case .mapping = cursor.node.content else { return (cursor.hostName(example), nil) }
         let mapping = cursor.mapping(example, known: ["name", "image", "dashboards"])
         let image = mapping?["image"]?.text(
             "an image, such as `image: \(StackSpec.grafanaImage)`",
             where: { ImageReference.parts(of: $0) != nil },
             { "`\($0)` is not a valid image name" }
         )
-        return (mapping?.require("name", "add `name: dashboards.weather.example`").flatMap(hostName), image)
+        return (mapping?.require("name", "add `name: dashboards.weather.example`")?.hostName(example), image)
     }
 
     private static func tunings(_ cursor: Cursor) -> [String: AlertTuning] {

@@ -33,7 +33,7 @@ enum StacksReader {
             name: entry.key,
             compose: paths.first ?? "",
             overrides: listed == nil ? nil : Array(paths.dropFirst()),
-            routes: (mapping["routes"].map(routes) ?? []).sorted { $0.hostName < $1.hostName },
+            routes: mapping["routes"].map(RoutesReader.ofStack) ?? [],
             update: update?.policy ?? .off,
             environment: (mapping["env"].map(environment) ?? []).sorted { $0.name < $1.name },
             volumes: mapping["volumes"].map(VolumesReader.read) ?? [],
@@ -67,29 +67,6 @@ enum StacksReader {
                 return nil
             }
             return ServiceMetrics(service: entry.key, port: port, path: path.isEmpty ? "/metrics" : path)
-        }
-    }
-
-    private static func routes(_ cursor: Cursor) -> [Route] {
-        (cursor.mapping("`routes: { weather.example: web:80 }`")?.entries ?? []).compactMap { entry in
-            let hostName = entry.key.lowercased()
-            if !Names.isHostName(hostName) {
-                entry.name.fault(
-                    "`\(entry.key)` is not a host name",
-                    "use the name alone, without scheme, port or path, such as `weather.example`"
-                )
-            }
-            guard let target = entry.value.text("the service and its port, such as `web:80`") else { return nil }
-            let parts = target.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-            guard parts.count == 2, Names.isCompose(parts[0]), let port = Names.port(parts[1]) else {
-                let isPort = parts.count == 2 && !parts[1].isEmpty && parts[1].allSatisfy(\.isNumber)
-                entry.value.fault(
-                    isPort ? "`\(parts[1])` is not a port" : "`\(target)` is not `service:port`",
-                    isPort ? "use a port from 1 to 65535" : "use the service and its port, such as `web:80`"
-                )
-                return nil
-            }
-            return Route(hostName: hostName, service: parts[0], port: port)
         }
     }
 

@@ -79,14 +79,10 @@ enum WatchReader {
     }
 
     private static func name(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
-        let name = value.text(
-            "a host name, such as `dns: mail.weather.example`",
-            where: { Names.isHostName($0.lowercased()) },
-            { "`\($0)` is not a host name" }
-        )
+        let name = value.hostName("a host name, such as `dns: mail.weather.example`")
         let address = mapping["is"]?.address("the address that the name must resolve to, such as `is: 203.0.113.25`")
         let server = mapping["server"]?.address("the name server to query, such as `server: 1.1.1.1`")
-        return name.map { .name(NameWatch(name: $0.lowercased(), address: address, server: server ?? "1.1.1.1")) }
+        return name.map { .name(NameWatch(name: $0, address: address, server: server ?? "1.1.1.1")) }
     }
 
     private static func page(_ value: Cursor, _ mapping: MappingCursor) -> PageWatch? {

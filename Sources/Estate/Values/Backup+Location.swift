@@ -32,15 +32,17 @@ extension Estate {
             return Self.dataDirectories.contains { Paths.isWithin(plain, $0) }
         }
         guard let server = backup?.target.serverName?.lowercased() else { return false }
-        return ownServerNames.contains { $0.lowercased() == server }
+        let isRouted = stacks.flatMap(\.routes).contains { $0.hostName == server }
+        return isRouted || hostAliases.contains { $0.lowercased() == server }
     }
 
-    private var ownServerNames: [String] {
+    /// The names and addresses that lead to one of the estate's hosts.
+    var hostAliases: [String] {
         var names = ["localhost", "127.0.0.1", "::1", network.service]
         for host in hosts {
             names += [host.name, host.address]
             if case .remote(_, let server, _) = host.ssh { names.append(server) }
         }
-        return names + stacks.flatMap(\.routes).map(\.hostName)
+        return names
     }
 }

@@ -6,8 +6,15 @@ package struct EdgeSpec: Sendable, Equatable {
     package var cloudflare: CloudflareSpec?
     /// The settings for direct ingress on ports 80 and 443, with certificates obtained through ACME.
     package var acme: ACMESpec?
-    /// The host names that get certificates from the estate's private certificate authority, which clients must trust.
+    /// The host names that are served only on the private network. See also ``privatelySignedNames``.
     package var internalNames: [String]
+    /// The redirects and the routes to outside servers.
+    var routes: [WrittenRoute] = []
+    var pageFile: EdgeFile?
+    /// The contents of `pageFile`, once the estate's files have been checked.
+    var page: String?
+    /// The certificates in each file that a route's `trust` names, once the estate's files have been checked.
+    var trustedRoots: [String: [String]] = [:]
 
     package init(
         port: Int = 80,
@@ -38,8 +45,10 @@ package struct ACMESpec: Sendable, Equatable {
     /// The path of a PEM root certificate for verifying the ACME server, relative to the estate file. If nil, the
     /// public roots are used.
     package var root: String?
+    package var dns: DNSChallenge?
 
-    package init(email: String? = nil, directory: String = letsEncrypt, root: String? = nil) {
+    package init(email: String? = nil, directory: String = letsEncrypt, root: String? = nil, dns: DNSChallenge? = nil) {
+        self.dns = dns
         self.email = email
         self.directory = directory
         self.root = root
@@ -111,10 +120,5 @@ extension Estate {
             else { return nil }
             return place
         }
-    }
-
-    /// The sorted host names of all routes and of the console.
-    package var routeNames: [String] {
-        (stacks.flatMap(\.routes).map(\.hostName) + [consoleName].compactMap(\.self)).sorted()
     }
 }

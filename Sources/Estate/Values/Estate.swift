@@ -25,6 +25,8 @@ package struct Estate: Sendable, Equatable {
     package var backup: BackupSpec?
     /// The host name at which every host serves the web console, or nil if they do not serve it.
     package var consoleName: String?
+    /// The members of each group that a route's `login` can name.
+    package var consoleGroups: [String: [String]] = [:]
     /// The scheduled jobs, sorted by name.
     package var jobs: [Job] = []
     /// The time zone of schedules, windows and quiet hours, or nil to follow the hosts' clocks.
@@ -34,6 +36,7 @@ package struct Estate: Sendable, Equatable {
     package var cloud: CloudSpec?
     /// A multiplier for the timeouts on all hosts and on the operator's machine, for estates with slow hosts.
     package var timeoutFactor = 1
+    package var logs = LogSettings()
 
     package init(
         name: String,
@@ -189,7 +192,7 @@ package struct StackSpec: Sendable, Equatable {
     package var overrides: [String]?
     /// The only paths that the stack's Compose files may read, or nil if the estate file does not restrict them.
     package var reads: [String]?
-    /// The stack's routes, sorted by host name.
+    /// The stack's routes, sorted by host name and path.
     package var routes: [Route]
     /// The stack's private ports, sorted by number.
     package var privatePorts: [PrivatePort] = []
@@ -245,19 +248,6 @@ package struct ServiceMetrics: Sendable, Equatable {
 /// Determines what Trivet does when an image tag points to a new image.
 package enum UpdatePolicy: String, Sendable, Codable, CaseIterable {
     case auto, notify, off
-}
-
-/// Maps an HTTP host name to a port of a stack's service.
-package struct Route: Sendable, Equatable, Hashable, Codable {
-    package var hostName: String
-    package var service: String
-    package var port: Int
-
-    package init(hostName: String, service: String, port: Int) {
-        self.hostName = hostName
-        self.service = service
-        self.port = port
-    }
 }
 
 /// A variable for Compose interpolation, whose value is either plain text or a reference to a secret.

@@ -13,7 +13,7 @@ package enum Labels {
     package static let configuration = "trivet.configuration"
     /// Lists the digests of the environment variables that the console may show. See ``PlainVariables``.
     package static let plainVariables = "trivet.plain-variables"
-    /// Lists the service's routes as space-separated `hostname:containerPort` pairs.
+    /// Lists the service's routes as space-separated `name[/path]:containerPort` pairs.
     package static let routes = "trivet.routes"
     /// Lists the service's private ports as space-separated `address:port:containerPort` entries.
     package static let privatePorts = "trivet.private-ports"

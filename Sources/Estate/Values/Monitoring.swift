@@ -233,6 +233,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case unitFailed = "UnitFailed"
     case swarmNoLeader = "SwarmNoLeader"
     case routeDown = "RouteDown"
+    case routeErrors = "RouteErrors"
     case serviceDown = "ServiceDown"
     case serviceShort = "ServiceShort"
     case serviceCrashes = "ServiceCrashes"
@@ -260,13 +261,14 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case notificationsFailing = "NotificationsFailing"
     case monitoringBroken = "MonitoringBroken"
 
-    /// The default usage fraction at which the alert fires, or nil if it has no configurable threshold.
+    /// The default fraction at which the alert fires, or nil if it has no configurable threshold.
     package var share: Double? {
         switch self {
         case .diskFull, .inodesFull: 0.92
         case .databaseConnections, .registryFull: 0.8
         case .storageFull: 0.7
         case .volumeFull: 0.9
+        case .routeErrors: 0.05
         default: nil
         }
     }

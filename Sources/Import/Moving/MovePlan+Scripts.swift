@@ -48,7 +48,8 @@ extension MovePlan {
                 "APP": app, "OLD": old.name, "SUDO": old.isRoot ? "" : "sudo -n", "FROM": isBack ? "here" : "there",
                 "TO": isBack ? "there" : "here",
                 "EDGE": "\(estate.edge.port)", "SOCKET": DatabaseNames.socket, "TIMEOUT": "\(timeout)",
-                "NAMES": Self.list(estate.stack(named: app)?.routes.map(\.hostName) ?? []),
+                "NAMES": Self.list(estate.stack(named: app)?.exactHostNames ?? []),
+                "PAGES": Self.list(estate.comparablePages(of: app)),
                 "FOLDERS": Self.list(folders.map { "\($0.volume) \($0.isDatabase ? "-c" : "-t") \($0.path)" }),
                 "MOVING": OldServerLinks.directory, "LISTENER": OldServerLinks.listener,
                 "CLIENTS": DatabaseNames.clients,
@@ -61,4 +62,13 @@ extension MovePlan {
     }
 
     private static func list(_ entries: [String]) -> String { entries.sorted().joined(separator: "\n") }
+}
+
+extension Estate {
+    /// The routes of a stack that should respond as on the old server. A guard would respond in the application's place.
+    fileprivate func comparablePages(of app: String) -> [String] {
+        let rules = edgeRules
+        let keys: [RouteKey] = stack(named: app)?.routes.map(\.key) ?? []
+        return keys.filter { !$0.isWildcard && !rules.options(of: $0.description).isGuarded }.map(\.description)
+    }
 }

@@ -308,14 +308,15 @@ resume() { services | while read -r name count _; do docker service update -qd -
 
 # Until all tasks run, and no front page is an error that it was not before.
 await_pages() {
-    local end=$((SECONDS + TIMEOUT)) wanted code
+    local end=$((SECONDS + TIMEOUT)) wanted code site
     wanted=$(services | awk '{ n += $2 } END { print n }')
     until [ "$(tasks Running)" -ge "$wanted" ]; do
         [ $SECONDS -lt $end ] || fail "$APP did not start in the estate: $(docker stack ps "$APP" --no-trunc --format '{{.Error}}' | grep -m 1 .)" "fix its stack, run \`trivet deploy $APP\`, then run the same command again"
         sleep 0.1
     done
-    for name in $NAMES; do
-        until code=$(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' -H "Host: $name" "http://127.0.0.1:$EDGE/") &&
+    for name in $PAGES; do
+        site=${name%%/*}
+        until code=$(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' -H "Host: $site" "http://127.0.0.1:$EDGE${name#"$site"}/") &&
             [[ $code == [23]* || $code == "${before[$name]:-}" || $code == 4* && -z ${before[$name]:-} ]]; do
             [ $SECONDS -lt $end ] || fail "$name responds with HTTP $code in the estate (old server: ${before[$name]:-unknown})" "fix its stack, run \`trivet deploy $APP\`, then run the same command again"
             sleep 0.1
@@ -436,7 +437,7 @@ cut_over() {
     begin
     folders reserve
     folders roughly
-    for name in $NAMES; do before[$name]=$(there page "$name"); done
+    for name in $PAGES; do before[$name]=$(there page "$name"); done
     trap undo EXIT
     if [ "$FROM" = here ]; then step stopped pause; else step stopped there stop; fi
     step 'final changes copied and verified' finish_copy

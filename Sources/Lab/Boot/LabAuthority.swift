@@ -34,7 +34,9 @@ struct LabAuthority {
             toPath: "\(paths.estate(lab.name))/\(Self.rootFile)"
         )
         try Data(settings.utf8).write(to: URL(filePath: "\(directory)/pebble.json"))
-        let addresses = lab.visitedAddresses.map { "--address=/#/\($0)" }
+        var addresses = lab.visitedAddresses.map { "--address=/#/\($0)" }
+        // The test of DNS-01 runs its own name server for this domain.
+        addresses.append("--server=/delegated.weather.example/\(lab.network.machineOutside)")
         try await Processes.detach(
             ["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--pid-file="]
                 + ["--bind-interfaces", "--listen-address=\(lab.network.machineOutside)", "--port=8053"] + addresses,

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Planning
 
@@ -24,7 +25,7 @@ package enum EstateRewrite {
         guard let hosts = blocks.firstIndex(where: { $0.key == "hosts" }) else {
             throw Failure(.invalid, "\(EstateSource.fileName) defines no hosts", next: "trivet check")
         }
-        if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, as: root["edge"]) {
+        if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, of: root) {
             blocks[place].replace(with: edge)
         }
         for index in blocks.indices where disabledKeys.contains(blocks[index].key) { blocks[index].commentOut() }
@@ -69,15 +70,26 @@ package enum EstateRewrite {
 
     /// Generates an `edge:` section that uses the lab's ACME server, so that a lab never contacts Cloudflare or a
     /// public certificate authority. Returns nil if the estate uses neither.
-    private static func edge(_ lab: Lab, as written: YAMLNode?) -> [String]? {
-        guard let written, written["cloudflare"] != nil || written["acme"] != nil || written.text == "acme" else {
+    private static func edge(_ lab: Lab, of root: YAMLNode) -> [String]? {
+        guard let written = root["edge"],
+            written["cloudflare"] != nil || written["acme"] != nil || written.text == "acme"
+        else {
             return nil
         }
         let email = written["acme"]?["email"]?.text ?? "operator@\(lab.name).example"
-        let names = written["internal"]?.items.compactMap(\.text) ?? []
+        let internalNames: [String] = written["internal"]?.items.compactMap(\.text) ?? []
+        let names = internalNames.map { $0.hasBytePrefix("*") ? Quote.yaml($0) : $0 }
+        let stacks: [YAMLNode] = (root["stacks"]?.entries ?? []).map(\.value)
+        let allRoutes: [YAMLNode.Entry] = (stacks + [written]).flatMap { $0["routes"]?.entries ?? [] }
+        let dns = allRoutes.contains { RouteKey($0.key).isWildcard } ? ", dns: off" : ""
         var lines = ["edge:"]
-        lines.append("  acme: { email: \(email), ca: \(lab.network.authority), root: \(LabAuthority.rootFile) }")
+        lines.append("  acme: { email: \(email), ca: \(lab.network.authority), root: \(LabAuthority.rootFile)\(dns) }")
         if !names.isEmpty { lines.append("  internal: [\(names.joined(separator: ", "))]") }
+        if let page = written["page"] { lines.append("  page: \(page.flowText)") }
+        if let routes = written["routes"]?.entries, !routes.isEmpty {
+            lines.append("  routes:")
+            for route in routes { lines.append("    \(Quote.yaml(route.key)): \(route.value.flowText)") }
+        }
         return lines
     }
 

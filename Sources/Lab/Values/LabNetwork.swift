@@ -1,3 +1,5 @@
+import Estate
+
 /// The two networks that a lab's hosts are plugged into.
 package enum Side: String, Sendable, Codable, CaseIterable {
     /// The private network between the hosts.
@@ -47,8 +49,9 @@ package struct LabNetwork: Sendable, Equatable {
 
     /// Returns the URL at which a browser on this machine can open a lab's site. The host name ends in `.localhost`,
     /// which browsers resolve without DNS.
-    package func site(_ name: String) -> String {
-        "http://\(name)\(name.hasSuffix(".localhost") ? "" : Self.suffix):\(proxyPort)/"
+    package func site(_ route: String) -> String {
+        let key = RouteKey(route)
+        return "http://\(key.name)\(key.name.hasSuffix(".localhost") ? "" : Self.suffix):\(proxyPort)\(key.path)/"
     }
 
     /// The suffix that is appended to site names in local URLs. The lab's proxy strips it from the `Host` header.

@@ -55,7 +55,7 @@ package struct OpenHost: Sendable {
 
     /// The agent's response as text, for a reader that decodes it itself.
     package func text(at target: String) async throws -> String {
-        try await hosts.agent(AgentRequest("GET", target), on: name, within: 6)
+        try await hosts.agent(AgentRequest("GET", target), on: name, within: LogSearchAPI.isSearch(target) ? 35 : 6)
     }
 
     /// Streams a log, and passes on each entry as it arrives.

@@ -45,21 +45,29 @@ package struct Survey: Sendable {
             plan.steps += read.byHost[host.name]?.steps ?? []
             plan.unseen += read.byHost[host.name]?.failures ?? []
         }
+        let hostFailures = plan.unseen.count
         await addStacks(try await stacks, in: design, to: &plan, &blueprint, hosts)
-        for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
-        plan.steps.sort { $0.stage < $1.stage }
+        let skipsStacks = plan.unseen.count > hostFailures
+        add(await outlooks, to: &plan, skipsStacks: skipsStacks)
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
         let rules = await RuleCheck.run(design, on: hosts)
         plan.obstacles += rules.failures
-        let planned = design.stacks.filter { design.selection.stack ?? $0.name == $0.name }
-        let warnings =
-            await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
-            + FirewallSystem.vpnWarnings(about: plan, in: design)
+        let warnings = await networkWarnings(about: plan, in: design, hosts)
         let all: [String] =
             warnings + rules.warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
         plan.warnings = all.isEmpty ? nil : all
         return Survey(blueprint: blueprint, plan: plan)
+    }
+
+    private static func networkWarnings(about plan: Plan, in design: Design, _ hosts: any HostAccess) async -> [String]
+    {
+        let planned = design.stacks.filter { design.selection.stack ?? $0.name == $0.name }
+        var warnings: [String] = await NetworkMTUCheck.warnings(in: design, hosts)
+        warnings += planned.flatMap(\.outsideWarnings).map(\.visible)
+        warnings += FirewallSystem.vpnWarnings(about: plan, in: design)
+        warnings += await ReloadCheck.warnings(about: plan, in: design.estate, hosts)
+        return warnings
     }
 
     /// Reads each host's volume configuration when a single stack is deployed. Returns nil otherwise.
@@ -104,6 +112,18 @@ extension Survey {
     private struct Outlook: Sendable {
         var system: SystemName
         var decide: @Sendable ([Plan.Step]) -> ClusterStepPlan
+    }
+
+    /// Adds the cluster steps. Routes keep their guards if a stack is skipped, because its old version goes on running.
+    private static func add(_ outlooks: [Outlook], to plan: inout Plan, skipsStacks: Bool) {
+        var keepsGuards = skipsStacks
+        for outlook in outlooks {
+            let planned = outlook.decide(plan.steps)
+            if planned.isBlocked, outlook.system == StacksSystem.name { keepsGuards = true }
+            plan.add(planned, of: outlook.system)
+        }
+        if keepsGuards { plan.steps.removeAll { $0.resource.name == GuardRemovalStep.actionID } }
+        plan.steps.sort { $0.stage < $1.stage }
     }
 
     /// Observes the state for all cluster steps in parallel, while the hosts observe their own resources.

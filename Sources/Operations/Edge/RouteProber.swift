@@ -1,3 +1,4 @@
+import AgentAPI
 package import Engines
 package import Estate
 import Hosts
@@ -26,20 +27,49 @@ package struct RouteProber: Sendable {
         }
     }
 
-    package func looks(at names: [String], of estate: Estate) async -> [String: RouteReport.ExternalProbe] {
+    /// Asks an agent for the cookies that pass the logins of these routes. Without one, a probe gets the login's 401.
+    package static func passes(for routes: [String], of estate: Estate, from client: EstateClient) async -> [String:
+        String]
+    {
+        let rules = estate.edgeRules
+        let guarded = routes.filter { rules.options(of: $0).login != nil }
+        guard !guarded.isEmpty else { return [:] }
+        let all: [String: String]? = try? await client.withAny(fallback: true) { (host: OpenHost) -> [String: String] in
+            var cookies: [String: String] = [:]
+            for route in guarded {
+                let name = RouteKey(route).probedName
+                let cookie: String = try await host.hosts.ask(ConsoleAPI.probePass, name, of: [host.name])
+                cookies[route] = cookie
+            }
+            return cookies
+        }
+        return all ?? [:]
+    }
+
+    package func looks(at names: [String], of estate: Estate, passes: [String: String] = [:]) async -> [String:
+        RouteReport.ExternalProbe]
+    {
         await withTaskGroup(of: (String, RouteReport.ExternalProbe).self) { group in
             for name in names where [.tunnel, .certificate].contains(RouteReport.way(of: name, in: estate.edge)) {
-                group.addTask { (name, await look(at: name)) }
+                group.addTask { (name, await look(at: RouteKey(name), pass: passes[name])) }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
     }
 
-    private func look(at name: String) async -> RouteReport.ExternalProbe {
+    private func look(at route: RouteKey, pass: String?) async -> RouteReport.ExternalProbe {
+        let name = route.probedName
         var look = RouteReport.ExternalProbe(addresses: await addresses(of: name))
         for address in look.addresses {
             do {
-                look.answers[address] = try await web.ask(name, at: address, port: 443, isSecure: true)
+                look.answers[address] = try await web.ask(
+                    name,
+                    path: route.path + "/",
+                    cookie: pass,
+                    at: address,
+                    port: 443,
+                    isSecure: true
+                )
             } catch {
                 look.failures[address] = "\(error)"
             }

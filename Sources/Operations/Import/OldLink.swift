@@ -103,7 +103,7 @@ package struct OldLink: Workflow {
         )
         let key = try await perform("key", isQuiet: true).last ?? ""
         let file = "/etc/trivet-moving/\(app).sh"
-        let script = plan.oldScript(of: app, names: estate.stack(named: app)?.routes.map(\.hostName) ?? [])
+        let script = plan.oldScript(of: app, names: estate.stack(named: app)?.exactHostNames ?? [])
         let keys = try await run(
             "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Quote.shell(key))",
             input: script
@@ -111,12 +111,17 @@ package struct OldLink: Workflow {
         try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)
     }
 
-    /// A warning for each internal or protected route, because the old server cannot forward requests to it.
+    /// A warning for each wildcard, internal or protected route, because the old server cannot forward requests to it.
     var unforwardedNames: [String] {
         let closed = estate.edge.internalNames + (estate.edge.cloudflare?.protected.map(\.hostName) ?? [])
-        return (estate.stack(named: app)?.routes.map(\.hostName) ?? []).filter(closed.contains).map {
-            "\($0) is not public here, so the old server cannot forward its visitors: change the DNS right after the move"
+        guard let stack = estate.stack(named: app) else { return [] }
+        let wildcards: [String] = stack.routes.filter(\.key.isWildcard).map {
+            "the old server cannot forward the visitors of \($0.key): change the DNS right after the move"
         }
+        return wildcards
+            + stack.exactHostNames.filter(closed.contains).map {
+                "\($0) is not public here, so the old server cannot forward its visitors: change the DNS right after the move"
+            }
     }
 
     /// Describes the access that replication gives the old server. MariaDB cannot limit either end to one database.

@@ -50,7 +50,7 @@ package struct DeploymentFollower: Sendable {
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
         // Skip paused stacks, including those that are still being migrated.
         let running = changed.filter { $0.from == nil && !$0.isPaused }
-        let names = Set(running.flatMap(\.routes).map(\.hostName))
+        let names = Set(running.flatMap(\.routes).map(\.key.description))
         let ports = Set(running.flatMap(\.privatePorts).map(\.number))
         let follower = RouteFollower(asking: host, of: hosts, time: time)
         for problem in await follower.problems(at: names, privatePorts: ports, stopping: stopping, report: report) {

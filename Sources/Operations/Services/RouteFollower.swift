@@ -19,7 +19,7 @@ package struct RouteFollower: Sendable {
         self.time = time
     }
 
-    /// Returns the problems of the routes with these host names, and of these private ports. The list is also empty if
+    /// Returns the problems of these routes and private ports. The list is also empty if
     /// the agent does not respond.
     package func problems(
         at names: Set<String>,

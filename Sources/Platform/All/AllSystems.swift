@@ -41,7 +41,7 @@ package enum AllSystems {
             let early = systems.filter { system in !last.contains { $0 == system } }
             return [.hosts(items(of: systems, in: design))] + steps(of: early, in: design)
         }
-        let stacks = steps(of: [StacksSystem.self], in: design) + [.estate(StacksSystem.items(in: design))]
+        let stacks = steps(of: [StacksSystem.self], in: design) + StacksSystem.stages(in: design)
         return Blueprint(stages: below + stacks + steps(of: last, in: design))
     }
 

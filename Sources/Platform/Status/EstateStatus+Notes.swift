@@ -5,7 +5,11 @@ extension EstateStatus {
     /// Warnings about conditions that will become problems if they are ignored.
     package var notes: [String] {
         let updates = hosts.compactMap { $0.updates?.note(of: $0.name, now: at) }
-        let others = hosts.flatMap { $0.healthReports.flatMap(\.notes) } + (storage?.remarks ?? [])
+        // Every host reports the notes that concern the whole estate.
+        var seen: Set<String> = []
+        let reported: [String] = hosts.flatMap { $0.healthReports.flatMap(\.notes) }
+        let distinct: [String] = reported.filter { seen.insert($0).inserted }
+        let others = distinct + (storage?.remarks ?? [])
         guard let storage, let fullness = storage.fullness, let day = storage.fullAt else { return others + updates }
         return others + updates + [
             "Ceph is \(Int(fullness * 100)) % full; at the current rate it will stop accepting writes on \(DayFormat.day(day))"

@@ -7,7 +7,9 @@ enum Weights {
 
     /// Background units that get no extra priority and keep their own weight or the default. `apt-` matches all units
     /// with that prefix.
-    private static let backgroundUnits = ["apt-", "cron", "logrotate", "man-db", "trivet-backup", "trivet-upgrade"]
+    private static let backgroundUnits = [
+        "apt-", "cron", "logrotate", "man-db", "trivet-backup", "trivet-requests", "trivet-upgrade",
+    ]
 
     /// The systemd drop-ins that set the weights. A unit's own drop-in masks the general one of the same name, which
     /// exempts the background units. The low number lets other drop-ins and `systemctl set-property` override them.

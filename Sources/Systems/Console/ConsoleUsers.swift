@@ -5,6 +5,8 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
         case view
         /// Can read everything and change services.
         case operate
+        /// Can open the routes that list them, and nothing of the console.
+        case guest
     }
 
     /// A phone, security key or browser that stores a passkey.
@@ -29,14 +31,29 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
         }
     }
 
-    /// The registered devices, keyed by passkey ID.
+    /// The devices that may open the console, keyed by passkey ID.
     package var devices: [String: Device] = [:]
+    /// The devices of guests. They have their own key, which older agents ignore, because those cannot decode the role.
+    package private(set) var guests: [String: Device]?
     /// A logout counter for each user and each device. Incrementing it invalidates their earlier sessions.
     package var rounds: [String: Int] = [:]
-    /// The login challenges that have been used, with their expiry times in seconds since 1970.
+    /// The login challenges and tickets that have been used, with their expiry times in seconds since 1970.
     package var answered: [String: Int] = [:]
 
     package init() {}
+
+    /// The devices of all roles, including removed ones.
+    package var allDevices: [Device] { Array(devices.values) + Array((guests ?? [:]).values) }
+
+    package func device(_ id: String) -> Device? { guests?[id] ?? devices[id] }
+
+    package mutating func add(_ device: Device, id: String) {
+        if device.role == .guest {
+            guests = (guests ?? [:]).merging([id: device], uniquingKeysWith: Self.merged)
+        } else {
+            devices[id] = device
+        }
+    }
 
     /// Whether a word is a valid user, service or host name: letters, digits, `-`, `_` and `.`.
     package static func isPlain(_ word: String) -> Bool {
@@ -51,13 +68,16 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
 
     /// Merges another host's copy into this one. Removed devices and ended sessions stay revoked.
     package mutating func merge(_ other: Self) {
-        devices.merge(other.devices) { mine, theirs in
-            var newest = mine.added >= theirs.added ? mine : theirs
-            newest.isRemoved = mine.isRemoved || theirs.isRemoved
-            return newest
-        }
+        devices.merge(other.devices, uniquingKeysWith: Self.merged)
+        if let theirs = other.guests { guests = (guests ?? [:]).merging(theirs, uniquingKeysWith: Self.merged) }
         rounds.merge(other.rounds) { max($0, $1) }
         answered.merge(other.answered) { max($0, $1) }
+    }
+
+    private static func merged(_ mine: Device, _ theirs: Device) -> Device {
+        var newest = mine.added >= theirs.added ? mine : theirs
+        newest.isRemoved = mine.isRemoved || theirs.isRemoved
+        return newest
     }
 
     /// Returns the combined logout counters of a user and a device. A session with an older value must log in again.
@@ -68,6 +88,7 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
     /// Revokes a user's devices, sessions and unused invitation links.
     package mutating func remove(_ person: String) {
         for (id, device) in devices where device.person == person { devices[id]?.isRemoved = true }
+        for (id, device) in guests ?? [:] where device.person == person { guests?[id]?.isRemoved = true }
         rounds[person, default: 0] += 1
     }
 }

@@ -10,15 +10,16 @@ package struct ACMEHostSelector: Sendable, Equatable {
     package static let patience = Duration.seconds(600)
 
     private var silentSince: [String: Duration] = [:]
+    private let delay: Duration
 
-    package init() {}
+    package init(patience: Duration? = nil) { delay = patience ?? Self.patience }
 
     /// Returns the host that should obtain certificates. `now` is a monotonic time.
     package mutating func next(hosts: [String], silent: Set<String>, now: Duration) -> String? {
         silentSince = silentSince.filter { silent.contains($0.key) }
         for host in silent where silentSince[host] == nil { silentSince[host] = now }
         let sorted = hosts.sorted()
-        return sorted.first { host in silentSince[host].map { now - $0 < Self.patience } ?? true } ?? sorted.first
+        return sorted.first { host in silentSince[host].map { now - $0 < delay } ?? true } ?? sorted.first
     }
 }
 

@@ -1,9 +1,10 @@
 import EngineTypes
+import Estate
 
 /// The Caddy routes that deny outside access to private resources. They precede any route that proxies to another host,
 /// because that host would treat the request as internal.
 extension CaddyConfiguration {
-    private static let loopback = "127.0.0.0/8"
+    static let loopback = "127.0.0.0/8"
 
     /// Hides applications' metrics, private names, and names that need a login at Cloudflare.
     static func guards(_ wayIn: IngressSettings, _ table: RoutingTable) -> [Route] {
@@ -20,13 +21,15 @@ extension CaddyConfiguration {
     /// - Parameter table: the routes that the server may request. Other names get 421, which tells `trivet move` that
     ///   the edge is not ready.
     static func oldServerGuards(_ wayIn: IngressSettings, _ table: RoutingTable) -> [Route] {
-        let names = table.routes.map(\.host)
+        let names = Set(table.routes.map(\.key.name)).sorted()
         let otherNames = Route(
             handle: [plain(status: 421, body: "This name is not forwarded from an old server.\n")],
             match: names.isEmpty ? nil : [.init(not: [.init(host: names)])],
             terminal: true
         )
-        return [otherNames] + refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [])
+        let noProbe = Handler("headers", ["request": ["delete": list([EdgePages.probeHeader])]])
+        let first: [Route] = [otherNames, Route(handle: [noProbe])]
+        return first + refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [])
             + refusal(of: wayIn.internalNames, by: unknownName.handle, exceptFrom: [])
             + [hiddenMetrics(table, exceptFrom: nil)]
     }
@@ -46,6 +49,8 @@ extension CaddyConfiguration {
             "delete": [
                 "X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For", "X_Real_IP", "X-Real_IP",
                 "X_Real-IP",
+                // Applications take `Remote-User` and `Remote-Groups` as proof of a login.
+                "Remote*",
             ],
             "replace": [
                 "X-Forwarded-For": [["search_regexp": #"^.*,\s*"#, "replace": ""]],
@@ -54,7 +59,7 @@ extension CaddyConfiguration {
                 "Connection": [["search_regexp": "(?i)x-forwarded-", "replace": "x-ignored-"]],
             ],
         ]
-        return Route(handle: [Handler(handler: "headers", request: changes)])
+        return Route(handle: [Handler("headers", ["request": changes])])
     }
 
     /// Takes the visitor's address from a proxy on the loopback address. It must follow ``withoutForgedHeaders``.
@@ -62,7 +67,7 @@ extension CaddyConfiguration {
         let isAddress: JSONValue = ["X-Forwarded-For": ["pattern": "^[0-9A-Fa-f:.]+$"]]
         let changes: JSONValue = ["set": ["X-Real-IP": ["{http.request.header.X-Forwarded-For}"]]]
         let match = Route.Match(remote: .init(ranges: [loopback]), headerPatterns: isAddress)
-        return Route(handle: [Handler(handler: "headers", request: changes)], match: [match])
+        return Route(handle: [Handler("headers", ["request": changes])], match: [match])
     }
 
     /// The headers that tell an application the visitor's address. Caddy's proxy sets them after it has appended its
@@ -84,8 +89,13 @@ extension CaddyConfiguration {
 
     private static func hiddenMetrics(_ table: RoutingTable, exceptFrom range: String?) -> Route {
         let inside = range.map { [Route.Match(remote: .init(ranges: [$0]))] }
-        let named = table.routes.compactMap { route in
-            route.metrics.map { Route.Match(host: [route.host], not: inside, path: forms(of: $0)) }
+        let named = table.routes.compactMap { route -> Match? in
+            var paths: [String] = route.metrics.map { [$0] } ?? []
+            if table.rules.options(of: route.host).stripsPath == true {
+                paths.append(RoutingTable.metrics)
+                paths = paths.map { route.key.path + $0 }
+            }
+            return paths.isEmpty ? nil : Match(host: [route.key.name], not: inside, path: paths.flatMap(forms))
         }
         return Route(
             handle: [plain(status: 404, body: "Metrics are read inside the private network alone.\n")],

@@ -1,4 +1,5 @@
 import EngineTypes
+import Estate
 import FoundationEssentials
 
 /// Renders the complete Caddy configuration of a host from the routing table and the certificates.
@@ -38,18 +39,18 @@ package enum CaddyConfiguration {
         if wayIn.isSecure { servers["secure"] = secure(table, guards + served, wayIn, certificates) }
         if !forwardedStacks.isEmpty {
             var moved = table
-            moved.routes.removeAll { !forwardedStacks.contains($0.stack) }
+            let names = Set(table.routes.filter { forwardedStacks.contains($0.stack) }.map(\.key.name))
+            moved.routes.removeAll { !names.contains($0.key.name) }
             let routes =
                 oldServerGuards(wayIn, moved) + challenges(certificates) + Self.served(moved, resolverPort, wayIn)
             servers["moving"] = server(at: OldServerLinks.listener, moved, routes)
         }
         // Exclude the proxy's logs, which would get a line for every retry of a route without tasks.
-        var logs = ["default": Logging.Log(exclude: ["http.handlers.reverse_proxy", "http.log.error"], level: "WARN")]
-        if updateToken != nil {
-            for name in servers.keys { servers[name]?.logs = [:] }
-            logs["default"]?.exclude?.append("http.log.access")
-            logs["errors"] = errorLog
-        }
+        let excluded = ["http.handlers.reverse_proxy", "http.log.error", "http.log.access"]
+        let logs = [
+            "default": Logging.Log(exclude: excluded, level: "WARN"),
+            "requests": requestLog(file: RequestLog.caddyFile),
+        ]
         let document = Document(
             admin: Admin(listen: "unix/\(adminSocket)"),
             apps: Apps(
@@ -71,30 +72,13 @@ package enum CaddyConfiguration {
         var secure = server(at: ":443", table, routes)
         secure.connectionPolicies = [ConnectionPolicy()]
         if certificates.source == .here {
-            secure.automaticHTTPS = AutomaticHTTPS(disable: false, disableRedirects: true, skip: wayIn.internalNames)
+            secure.automaticHTTPS = AutomaticHTTPS(
+                disable: false,
+                disableRedirects: true,
+                skip: unmanagedNames(table, wayIn, certificates)
+            )
         }
         return secure
-    }
-
-    /// Caddy's log of failed requests, which shows whether an image update has broken a route. Caddy's metrics cannot
-    /// show that, because they do not distinguish routes. The log is kept in memory and contains no client data.
-    private static var errorLog: Logging.Log {
-        let dropped =
-            ["headers", "remote_ip", "client_ip", "remote_port", "uri", "tls", "proto"].map { "request>\($0)" } + [
-                "resp_headers", "user_id",
-            ]
-        return Logging.Log(
-            include: ["http.log.access"],
-            level: "ERROR",
-            writer: [
-                "output": "file", "filename": .string(EdgeSystem.errorLog), "roll_size_mb": 4, "roll_keep": 1,
-                "roll_gzip": false,
-            ],
-            encoder: [
-                "format": "filter", "wrap": ["format": "json"],
-                "fields": .object(dropped.reduce(into: [:]) { $0[$1] = ["filter": "delete"] }),
-            ]
-        )
     }
 
     /// The route for the update webhooks. It matches every host name, since no application has a path with this token.
@@ -105,116 +89,32 @@ package enum CaddyConfiguration {
 
     /// The console and application routes that follow the access rules, for both HTTP and HTTPS.
     private static func served(_ table: RoutingTable, _ resolverPort: Int, _ wayIn: IngressSettings) -> [Route] {
-        let resolver = Resolver(addresses: ["udp/127.0.0.1:\(resolverPort)"])
-        let routes = table.routes.flatMap { route in
-            route.isPaused == true
-                ? [paused(route)]
-                : [true, false].map { Self.route(route, resolver, isRead: $0) }
-        }
-        return pages(wayIn.consoleName) + routes + [unknownName]
+        let sites = ServedRoute.all(in: table)
+        let routes: [Route] = sites.map { route($0, resolverPort: resolverPort, wayIn) }
+        return pages(wayIn.consoleName) + loginEndpoints(sites) + routes + [unknownName]
     }
 
     private static func server(at address: String, _ table: RoutingTable, _ routes: [Route]) -> Server {
         Server(
             automaticHTTPS: AutomaticHTTPS(),
-            errors: .init(routes: table.routes.map(noTask)),
+            errors: .init(routes: errorRoutes(table.rules)),
             idleTimeout: "2m",
             listen: [address],
             // Limit the headers, so that slow or idle clients cannot tie up resources. Bodies have no timeout, because
             // uploads and streams can last for hours.
             maxHeaderBytes: 65536,
             readHeaderTimeout: "10s",
-            routes: [withoutForgedHeaders, visitorBehindProxy] + routes
+            routes: [withoutForgedHeaders, visitorBehindProxy] + routes,
+            logs: [:]
         )
     }
 
-    /// The HTTP methods that are safe to retry, because they change nothing.
-    private static let reads = ["GET", "HEAD", "OPTIONS"]
-
-    private static func route(
-        _ route: RoutingTable.Route,
-        _ resolver: Resolver,
-        isRead: Bool
-    ) -> Route {
-        let handler = Handler(
-            handler: "reverse_proxy",
-            dynamicUpstreams: .init(
-                name: EdgeNames.record(of: route.host),
-                refresh: "200ms",
-                resolver: resolver,
-                source: "srv"
-            ),
-            // If the DNS lookup fails, dial a closed port so that Caddy retries the lookup. A stale task address might
-            // belong to another service by now.
-            upstreams: [Upstream(dial: "127.0.0.1:1")],
-            loadBalancing: .init(
-                // Failed dials are retried, since nothing was sent. Requests with a body are the exception, because
-                // this Caddy version loses the body (caddyserver/caddy#7546). Once a request may have reached the task,
-                // only safe methods are retried.
-                retryMatch: [.init(method: reads)],
-                selectionPolicy: .init(policy: "round_robin"),
-                tryDuration: "15s",
-                tryInterval: "100ms"
-            ),
-            // Keep-alive is off. A pooled connection to a dead host swallows requests until TCP times out, and one that
-            // a stopping task closes loses a POST. A new dial fails fast and is retried elsewhere. Hosts on one network
-            // connect within a millisecond, so reads use a short timeout. Other requests cannot be retried, so their
-            // timeout allows for a lost packet or an agent restart during the lookup.
-            transport: .init(
-                dialTimeout: isRead ? "250ms" : "5s",
-                keepAlive: Disabled.KeepAlive(),
-                protocol: "http",
-                resolver: resolver
-            ),
-            // cloudflared and servers being migrated connect over loopback, and their forwarding headers are trusted.
-            trustedProxies: ["127.0.0.0/8"],
-            headers: visitorHeaders
-        )
-        return Route(
-            handle: [handler],
-            match: [.init(host: [route.host], method: isRead ? reads : nil)],
-            terminal: true
-        )
-    }
-
-    /// The route for a paused service. It responds with 503 immediately, so that clients do not wait for a task.
-    private static func paused(_ route: RoutingTable.Route) -> Route {
-        Route(
-            handle: [plain(status: 503, body: "\(subject(route)) is paused.\n")],
-            match: [.init(host: [route.host])],
-            terminal: true
-        )
-    }
-
-    private static func subject(_ route: RoutingTable.Route) -> String {
-        let stack = route.stack.isEmpty ? "" : " of the stack \(route.stack)"
-        let prefix = route.stack + "_"
-        let service = route.service.hasPrefix(prefix) ? String(route.service.dropFirst(prefix.count)) : route.service
-        return "The service \(service)\(stack)"
-    }
-
-    /// The error page that Caddy serves when its retries have found no task that accepts connections.
-    private static func noTask(_ route: RoutingTable.Route) -> Route {
-        let body = "\(subject(route)) has no healthy task at the moment.\n"
-        let match = Route.Match(
-            expression: "{http.error.status_code} >= 502 && {http.error.status_code} <= 504",
-            host: [route.host]
-        )
-        return Route(
-            handle: [plain(status: 503, body: body, headers: ["Retry-After": ["2"]])],
-            match: [match],
-            terminal: true
-        )
-    }
-
-    static var unknownName: Route {
-        Route(handle: [plain(status: 404, body: "No route leads from this host name to a service.\n")])
-    }
+    static var unknownName: Route { Route(handle: [failure(404)]) }
 
     /// The route that forwards ACME HTTP challenges to the host that obtains certificates.
     private static func challenges(_ certificates: EdgeCertificates) -> [Route] {
         guard case .host(let address) = certificates.source else { return [] }
-        let handler = Handler(handler: "reverse_proxy", upstreams: [Upstream(dial: "\(address):80")])
+        let handler = Handler("reverse_proxy", ["upstreams": upstream("\(address):80")])
         return [Route(handle: [handler], match: [.init(path: ["/.well-known/acme-challenge/*"])], terminal: true)]
     }
 
@@ -226,21 +126,23 @@ package enum CaddyConfiguration {
         return [Route(handle: [console], match: [match], terminal: true)]
     }
 
-    /// The route for the web console's pages.
+    /// The route for the web console's pages. No request for this name reaches a wildcard route.
     private static func pages(_ name: String?) -> [Route] {
         guard let name else { return [] }
-        let match = Route.Match(host: [name], not: [.init(path: relayed)])
-        return [Route(handle: [console], match: [match], terminal: true)]
+        let hidden = Route(handle: [failure(404)], match: [Match(path: relayed + ["/gate/*"])])
+        let handler = Handler(routes: [hidden, Route(handle: [console])])
+        return [Route(handle: [handler], match: [Match(host: [name])], terminal: true)]
     }
 
     private static let relayed = ["/heartbeat/*", "/prometheus/*"]
     /// Proxies to the console process. Caddy buffers requests, because it copes better with deliberately slow clients.
-    private static let console = Handler(
-        handler: "reverse_proxy",
-        upstreams: [Upstream(dial: "unix/\(ConsoleSystem.socket)")],
-        buffersRequests: true,
-        longestBuffer: 65536
-    )
+    static var console: Handler {
+        var proxy = Handler("reverse_proxy", ["buffer_requests": true, "max_buffer_size": 65536])
+        proxy.fields["upstreams"] = upstream("unix/\(ConsoleSystem.socket)")
+        // Only the login check may name a route.
+        proxy.fields["headers"]["request"]["delete"] = ["Trivet-Route"]
+        return proxy
+    }
 
     /// Redirects the console to HTTPS, so that logins never use plain HTTP. Behind the tunnel, Cloudflare provides
     /// HTTPS instead.
@@ -249,11 +151,7 @@ package enum CaddyConfiguration {
         return [Route(handle: [toHTTPS], match: [.init(host: [name])], terminal: true)]
     }
 
-    private static let toHTTPS = Handler(
-        handler: "static_response",
-        statusCode: 308,
-        headers: ["Location": ["https://{http.request.host}{http.request.uri}"]]
-    )
+    private static let toHTTPS = redirection(to: "https://{http.request.host}", status: 308)
 
     /// Redirects public clients to HTTPS for names that have a certificate. Applications on private networks can still
     /// use plain HTTP.
@@ -269,14 +167,4 @@ package enum CaddyConfiguration {
     }
 
     private static let privateRanges = ["10.0.0.0/8", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"]
-
-    static func plain(status: Int, body: String, headers: [String: JSONValue] = [:]) -> Handler {
-        let type: [String: JSONValue] = ["Content-Type": ["text/plain; charset=utf-8"], "Cache-Control": ["no-store"]]
-        return Handler(
-            handler: "static_response",
-            statusCode: status,
-            body: body,
-            headers: JSONValue.object(headers.merging(type) { first, _ in first })
-        )
-    }
 }

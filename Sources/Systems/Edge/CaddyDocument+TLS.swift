@@ -1,6 +1,18 @@
 import Estate
 
 extension CaddyConfiguration {
+    /// Returns the names for which Caddy must not order a certificate, including those that a loaded wildcard covers.
+    static func unmanagedNames(_ table: RoutingTable, _ wayIn: IngressSettings, _ certificates: EdgeCertificates)
+        -> [String]
+    {
+        let withRules: [String] = table.rules.routes.keys.map { RouteKey($0).name }
+        var names: Set<String> = wayIn.names(with: table).union(withRules).filter(wayIn.isUnmanaged)
+        for pair in certificates.pairs where pair.names.contains(where: wayIn.isUnmanaged) {
+            names.formUnion(pair.names)
+        }
+        return wayIn.internalNames + names.subtracting(wayIn.internalNames).sorted()
+    }
+
     /// Caddy's `tls` app: the certificates to serve, and the ACME settings on the host that obtains them.
     struct TLS: Encodable {
         struct Certificates: Encodable {
@@ -52,10 +64,8 @@ extension CaddyConfiguration {
                     ]
                 )
             }
-            // On the host that obtains ACME certificates, list only the certificates of internal names, because Caddy
-            // loads the others from its own storage.
-            let names = Set(wayIn.internalNames)
-            let pairs = loaded.pairs.filter { loaded.source != .here || !names.isDisjoint(with: $0.names) }
+            // On the host that obtains ACME certificates, Caddy loads those that it manages from its own storage.
+            let pairs = loaded.pairs.filter { loaded.source != .here || $0.names.contains(where: wayIn.isUnmanaged) }
             if !pairs.isEmpty {
                 certificates = Certificates(pairs: pairs.map { Pair(certificate: $0.chain, key: $0.key.reveal()) })
             }

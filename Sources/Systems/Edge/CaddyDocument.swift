@@ -41,10 +41,6 @@ extension CaddyConfiguration {
         var logs: [String: Log]
     }
 
-    enum Disabled {
-        struct KeepAlive: Encodable { var enabled = false }
-    }
-
     struct AutomaticHTTPS: Encodable {
         enum CodingKeys: String, CodingKey {
             case disable, skip
@@ -79,11 +75,16 @@ extension CaddyConfiguration {
         var logs: JSONValue?
     }
 
-    struct Route: Encodable {
+    struct Route: Encodable, Sendable {
         struct Match: Encodable {
-            struct Remote: Encodable { var ranges: [String] }
+            struct Remote: Encodable {
+                var ranges: [String]
+                var forwarded: Bool?
+            }
             enum CodingKeys: String, CodingKey {
-                case expression, host, method, not, path
+                case expression, host, method, not, path, header, file, vars
+                case scheme = "protocol"
+                case pathPattern = "path_regexp"
                 case remote = "remote_ip"
                 case headerPatterns = "header_regexp"
             }
@@ -94,73 +95,54 @@ extension CaddyConfiguration {
             var path: [String]?
             var remote: Remote?
             var headerPatterns: JSONValue?
+            var header: [String: [String]]?
+            var file: JSONValue?
+            var vars: [String: [String]]?
+            var scheme: String?
+            var pathPattern: [String: String]?
         }
         var handle: [Handler]
         var match: [Match]?
         var terminal: Bool?
     }
 
-    struct Handler: Encodable {
-        enum CodingKeys: String, CodingKey {
-            case handler, upstreams, transport, body, headers, request
-            case loadBalancing = "load_balancing"
-            case dynamicUpstreams = "dynamic_upstreams"
-            case statusCode = "status_code"
-            case trustedProxies = "trusted_proxies"
-            case buffersRequests = "buffer_requests"
-            case longestBuffer = "max_buffer_size"
+    /// One of Caddy's HTTP handler modules with its settings.
+    struct Handler: Encodable, Sendable {
+        private struct Subroute: Encodable {
+            var handler = "subroute"
+            var routes: [Route]
         }
-        var handler: String
-        var dynamicUpstreams: DynamicUpstreams?
-        var upstreams: [Upstream]?
-        var loadBalancing: LoadBalancing?
-        var transport: Transport?
-        var trustedProxies: [String]?
-        var buffersRequests: Bool?
-        var longestBuffer: Int?
-        var statusCode: Int?
-        var body: String?
-        /// The headers of a static response, or the changes that a proxy makes to headers.
-        var headers: JSONValue?
-        /// The changes that the handler `headers` makes to a request.
-        var request: JSONValue?
+
+        var fields: JSONValue = [:]
+        private var routes: [Route]?
+
+        init(_ name: String, _ fields: [String: JSONValue]) {
+            self.fields = .object(fields)
+            self.fields["handler"] = .string(name)
+        }
+
+        /// Creates a handler that runs every matching route in turn, until one responds.
+        init(routes: [Route]) { self.routes = routes }
+
+        func encode(to encoder: any Encoder) throws {
+            guard let routes else { return try fields.encode(to: encoder) }
+            try Subroute(routes: routes).encode(to: encoder)
+        }
     }
 
-    struct Upstream: Encodable { var dial: String }
+    typealias Match = Route.Match
 
-    struct LoadBalancing: Encodable {
-        struct Methods: Encodable { var method: [String] }
-        struct Policy: Encodable { var policy: String }
-        enum CodingKeys: String, CodingKey {
-            case retryMatch = "retry_match"
-            case selectionPolicy = "selection_policy"
-            case tryDuration = "try_duration"
-            case tryInterval = "try_interval"
-        }
-        var retryMatch: [Methods]
-        var selectionPolicy: Policy
-        var tryDuration: String
-        var tryInterval: String
+    static func list(_ texts: [String]) -> JSONValue { .array(texts.map(JSONValue.string)) }
+
+    /// A replacement within a header's value.
+    static func substitution(of pattern: String, by text: String = "") -> JSONValue {
+        ["search_regexp": .string(pattern), "replace": .string(text)]
     }
 
-    struct Resolver: Encodable { var addresses: [String] }
-
-    struct DynamicUpstreams: Encodable {
-        var name: String
-        var refresh: String
-        var resolver: Resolver
-        var source: String
-    }
-
-    struct Transport: Encodable {
-        enum CodingKeys: String, CodingKey {
-            case dialTimeout = "dial_timeout"
-            case keepAlive = "keep_alive"
-            case `protocol`, resolver
-        }
-        var dialTimeout: String
-        var keepAlive: Disabled.KeepAlive
-        var `protocol`: String
-        var resolver: Resolver
+    /// Changes the headers of a response just before it is sent, when the application's headers are known.
+    static func changingResponse(_ changes: JSONValue) -> Handler {
+        var deferred = changes
+        deferred["deferred"] = true
+        return Handler("headers", ["response": deferred])
     }
 }

@@ -9,6 +9,9 @@ package struct CertificateLifetime: Sendable, Equatable {
         self.until = until
     }
 
+    /// Whether less than a third of the lifetime remains, which is also when Caddy renews.
+    func isDue(now: Int) -> Bool { until - now < (until - from) / 3 }
+
     /// Returns a phrase such as `expires in 5 hours` in the last quarter of the lifetime, and nil before. Caddy
     /// normally renews when a third remains.
     package func ending(now: Int) -> String? {

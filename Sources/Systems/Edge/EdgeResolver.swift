@@ -8,9 +8,7 @@ package enum EdgeResolver {
         guard let question = Question(query) else { return PrivatePortRelay.answer(query, from: table) }
         var records: [[UInt8]] = []
         var isKnown = false
-        if let host = EdgeNames.host(ofRecord: question.name),
-            let route = table.routes.first(where: { $0.host == host })
-        {
+        if let route = EdgeNames.route(ofRecord: question.name, in: table) {
             isKnown = true
             if question.type == serviceType { records = services(route) }
         } else if let address = EdgeNames.address(ofName: question.name) {

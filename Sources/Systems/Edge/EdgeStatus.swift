@@ -18,6 +18,8 @@ package struct EdgeStatus: Sendable, Equatable, Codable {
     /// The host that obtains ACME certificates, or nil if the estate does not use ACME.
     package var ordering: String?
     package var problem: String?
+    /// The routes whose outside targets the host cannot connect to. They are tested only on request.
+    package var unreachableTargets: [String]?
 
     package init(
         host: String,

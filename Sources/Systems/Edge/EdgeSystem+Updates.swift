@@ -2,9 +2,6 @@ import Planning
 
 /// The paths that Caddy provides for automatic image updates.
 extension EdgeSystem {
-    /// The file in which Caddy logs error responses.
-    package static let errorLog = "/run/caddy/errors.log"
-
     package struct HookPaths: Sendable {
         package var outside: String
         package var registry: String

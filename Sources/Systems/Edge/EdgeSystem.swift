@@ -23,23 +23,24 @@ package enum EdgeSystem: System {
             .file(File(settings, SealedText(empty))),
             .file(File(dropIn, SealedText(unit))),
             .packages(Packages("edge", ["caddy"], held: held)),
-        ] + trust(in: design) + certificate(on: host, in: design) + [
+        ] + acmeResources(in: design) + certificate(on: host, in: design) + [
             .unit(Unit("caddy.service", watches: [settings, dropIn]))
-        ] + PrivatePortRelay.resources(of: design.estate)
+        ] + RequestLog.resources(of: design.estate) + PrivatePortRelay.resources(of: design.estate)
     }
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { OldServerLinks(design) }
 
     /// Requests a certificate for the private host names from the estate's certificate authority.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
-        let names = estate.edge.internalNames
+        let names = estate.edge.privatelySignedNames
         guard !names.isEmpty else { return nil }
         return CertificateRequest(names: names, isClient: false, path: internalCertificate, keyPath: internalKey)
     }
 
-    private static func trust(in design: Design) -> [Resource] {
-        guard let root = design.estate.edge.acme?.root, let text = design.files[root] else { return [] }
-        return [.file(File(authorityRoot, SealedText(text)))]
+    private static func acmeResources(in design: Design) -> [Resource] {
+        let lego = Lego.resources(in: design)
+        guard let root = design.estate.edge.acme?.root, let text = design.files[root] else { return lego }
+        return [.file(File(authorityRoot, SealedText(text)))] + lego
     }
 
     /// The configuration for Caddy's first start. Later starts resume the configuration that the agent loaded last.

@@ -8,8 +8,10 @@ package struct IngressSettings: Sendable, Equatable, Codable {
         package var directory: String
         /// The path of a private ACME server's root certificate, or nil for a public server.
         package var root: String?
+        package var dns: DNSChallenge?
 
-        package init(email: String, directory: String, root: String? = nil) {
+        package init(email: String, directory: String, root: String? = nil, dns: DNSChallenge? = nil) {
+            self.dns = dns
             self.email = email
             self.directory = directory
             self.root = root
@@ -28,6 +30,8 @@ package struct IngressSettings: Sendable, Equatable, Codable {
     package var inside: String?
     /// The host name of Trivet's web console.
     package var consoleName: String?
+    /// The administrators' address ranges, which pass a maintenance page.
+    package var admin: [String]?
 
     package init(
         hasTunnel: Bool = false,
@@ -57,7 +61,8 @@ package struct IngressSettings: Sendable, Equatable, Codable {
                 ACME(
                     email: $0.email ?? "",
                     directory: $0.directory,
-                    root: $0.root == nil ? nil : EdgeSystem.authorityRoot
+                    root: $0.root == nil ? nil : EdgeSystem.authorityRoot,
+                    dns: $0.dns
                 )
             },
             addresses: edge.acme == nil ? nil : estate.publicAddresses,
@@ -65,6 +70,7 @@ package struct IngressSettings: Sendable, Equatable, Codable {
             inside: estate.network.privateRange?.description,
             consoleName: estate.consoleName
         )
+        admin = estate.network.adminRanges.isEmpty ? nil : estate.network.adminRanges
     }
 
     /// Returns the error message and remedy for a host name without a DNS record.
@@ -75,7 +81,7 @@ package struct IngressSettings: Sendable, Equatable, Codable {
 
     /// Returns all host names that Caddy serves: the routes and the console.
     package func names(with table: RoutingTable?) -> Set<String> {
-        Set((table?.withoutPrivatePorts.routes.map(\.host) ?? []) + [consoleName].compactMap(\.self))
+        Set((table?.keys.map(\.name) ?? []) + [consoleName].compactMap(\.self))
     }
 
     package var isSecure: Bool { acme != nil || !internalNames.isEmpty }

@@ -1,7 +1,7 @@
 import Escaping
-import Estate
+package import Estate
 
-/// Maps host names to the tasks that currently serve them. The table does not depend on the order of its inputs.
+/// Maps routes to the tasks that currently serve them. The table does not depend on the order of its inputs.
 package struct RoutingTable: Sendable, Equatable, Codable {
     package struct Upstream: Sendable, Equatable, Codable {
         package var address: String
@@ -30,6 +30,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
     }
 
     package struct Route: Sendable, Equatable, Codable {
+        /// The route as `name` or `name/path`.
         package var host: String
         package var stack: String
         package var service: String
@@ -38,6 +39,8 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         /// Whether the service is paused, in which case requests should not wait for a task.
         package var isPaused: Bool?
         package var upstreams: [Upstream]
+
+        package var key: RouteKey { RouteKey(host) }
 
         package init(
             host: String,
@@ -60,16 +63,65 @@ package struct RoutingTable: Sendable, Equatable, Codable {
 
     /// The routes, sorted by host name. They include the private ports, with names such as `10.77.255.1:2222`.
     package var routes: [Route]
+    // The tables of older agents lack these two fields.
+    private var edgeRules: EdgeRules?
+    private var revision: Int?
 
-    package init(routes: [Route] = []) {
+    package init(routes: [Route] = [], rules: EdgeRules = EdgeRules()) {
         self.routes = routes
+        self.rules = rules
+    }
+
+    package var rules: EdgeRules {
+        get { edgeRules ?? EdgeRules() }
+        set { edgeRules = newValue == EdgeRules() ? nil : newValue }
+    }
+
+    /// The number of the ``StoredRules`` from which `rules` comes.
+    package var rulesNumber: Int { revision ?? 0 }
+
+    /// The routes that lead to no service: redirects and outside targets.
+    package var edgeRoutes: [String] {
+        let own: [String] = rules.routes.filter { !$0.value.needsService }.map(\.key)
+        return own.sorted()
+    }
+
+    /// All routes that Caddy serves.
+    package var keys: [RouteKey] { withoutPrivatePorts.routes.map(\.key) + edgeRoutes.map { RouteKey($0) } }
+
+    /// Returns the table with rules, which must have been read after the services.
+    package func applying(_ stored: StoredRules.Revision) -> RoutingTable {
+        var table = self
+        table.rules = stored.content.effectiveRules(for: routes)
+        table.revision = stored.number == 0 ? nil : stored.number
+        return table
+    }
+
+    /// Returns this table's routes and rules with the tasks of another table, whose rules are unknown or outdated.
+    package func withTasks(of fresh: RoutingTable) -> RoutingTable {
+        var byKey: [String: Route] = [:]
+        for route in fresh.routes { byKey[route.host] = route }
+        var table = self
+        for (index, known) in routes.enumerated() {
+            if let route = byKey[known.host], route.service == known.service {
+                table.routes[index] = route
+            } else {
+                table.routes[index].upstreams = []
+            }
+        }
+        return table
+    }
+
+    /// Returns a peer's table, or only its tasks if the peer has older rules.
+    package func following(_ peer: RoutingTable) -> RoutingTable {
+        peer.rulesNumber < rulesNumber ? withTasks(of: peer) : peer
     }
 
     package static func compute(from view: SwarmView) -> RoutingTable {
         let ready = Dictionary(view.nodes.filter(\.ready).map { ($0.id, $0) }) { first, _ in first }
         let tasks = Dictionary(grouping: view.tasks.filter { $0.isRunning && $0.isWanted }, by: \.service)
         var routes: [String: Route] = [:]
-        // If two services claim the same host name, the first by name wins, so that all hosts agree.
+        // If two services claim the same route, the first by name wins, so that all hosts agree.
         for service in view.services.sorted(by: { $0.name < $1.name }) {
             for label in service.routes where routes[label.host] == nil {
                 let upstreams = (tasks[service.id] ?? []).compactMap { upstream($0, port: label.port, nodes: ready) }
@@ -88,7 +140,9 @@ package struct RoutingTable: Sendable, Equatable, Codable {
 
     /// The table with only the HTTP routes, which Caddy serves.
     package var withoutPrivatePorts: RoutingTable {
-        RoutingTable(routes: routes.filter { PrivatePort.number(inRouteName: $0.host) == nil })
+        var table = self
+        table.routes.removeAll { PrivatePort.number(inRouteName: $0.key.name) != nil }
+        return table
     }
 
     /// Returns the table without the given stopping tasks, identified by task ID or container ID.

@@ -125,7 +125,7 @@ package struct MetricsLabel: Sendable, Equatable, Codable {
     }
 }
 
-/// A host name and the container port that it routes to.
+/// A route, as `name` or `name/path`, and the container port that it leads to.
 package struct RouteLabel: Sendable, Equatable, Codable {
     package var host: String
     package var port: Int

@@ -79,7 +79,7 @@ extension StackUpdates {
             databases: stack.databases(in: estate)
         )
         own = ordered.filter { estate.owns(image: $0.image) }.map(\.name)
-        watches = PageCheck.watches(on: spec.routes.map(\.hostName), in: estate)
+        watches = PageCheck.watches(on: spec.routes.map(\.key.description), in: estate)
     }
 }
 

@@ -18,15 +18,20 @@ package struct PageCheck: Sendable, Equatable, Codable {
     /// Whether the outcome before the update was doubtful, so that only a failure counts against the new image.
     var wasDoubtful: Bool?
 
-    package static func frontPage(of route: String) -> PageCheck { PageCheck(address: "http://\(route)/") }
+    package static func frontPage(of route: String) -> PageCheck {
+        let key = RouteKey(route)
+        return PageCheck(address: "http://\(key.probedName)\(key.path)/")
+    }
 
     /// Returns the `http` watches whose URLs are on one of `routes`.
     static func watches(on routes: [String], in estate: Estate) -> [PageCheck] {
         let watches: [Watch] = estate.monitoring?.watches ?? []
+        let all: [RouteKey] = routes.map { RouteKey($0) } + estate.routeKeys
         return watches.compactMap { (watch: Watch) -> PageCheck? in
             guard case .page(let page) = watch.check, let target = PageAddress(page.address) else { return nil }
+            guard let route = RouteKey.receiving(host: target.host, path: target.path, among: all) else { return nil }
             // Requests for a page that is meant to return a server error would raise the route's error count.
-            guard routes.contains(target.host), (page.status ?? 200) < 500 else { return nil }
+            guard routes.contains(route.description), (page.status ?? 200) < 500 else { return nil }
             return PageCheck(address: target.url, watch: watch.name, status: page.status, content: page.content)
         }
     }

@@ -1,4 +1,5 @@
 import Escaping
+import Estate
 
 /// Follows the redirects of one ``PageCheck`` as a new visitor would, and judges the last response. The caller sends
 /// the requests.
@@ -14,9 +15,9 @@ package struct PageVisit: Sendable {
     /// The cookies by host and name. Login pages often redirect until their session cookie comes back.
     private var jar: [String: [String: String]] = [:]
 
-    /// - Parameter routes: the host names of the estate. Redirects to other names are not followed.
+    /// - Parameter routes: the routes of the estate. Redirects to other addresses are not followed.
     package init?(_ check: PageCheck, routes: Set<String>) {
-        guard let target = PageAddress(check.address), routes.contains(target.host) else { return nil }
+        guard let target = PageAddress(check.address), Self.isRouted(target, by: routes) else { return nil }
         self.target = target
         self.check = check
         self.routes = routes
@@ -30,6 +31,12 @@ package struct PageVisit: Sendable {
         return all
     }
 
+    /// Adds a cookie to the requests for the current host name.
+    package mutating func add(cookie: String) {
+        let host = target.host
+        jar[host, default: [:]][cookie.bytes(before: "=")] = cookie.bytes(before: ";")
+    }
+
     package var withoutResponse: PageCheck.Outcome { .failed("\(target.shown) did not respond") }
 
     /// Takes the response from ``target``. Returns nil if it leads to another request.
@@ -38,16 +45,19 @@ package struct PageVisit: Sendable {
         guard check.status == nil, Self.redirectStatuses.contains(status), let location else {
             return outcome(status: status, body: body)
         }
-        guard let next = PageAddress(location, relativeTo: target), routes.contains(next.host) else {
+        guard let next = PageAddress(location, relativeTo: target), Self.isRouted(next, by: routes) else {
             if check.content == nil { return .good }
             return .failed("\(target.shown) redirected out of the estate")
         }
         guard redirects < Self.redirectLimit else { return unrendered("\(target.shown) redirected in a loop") }
-        let host = target.host
-        for cookie in cookies { jar[host, default: [:]][cookie.bytes(before: "=")] = cookie.bytes(before: ";") }
+        for cookie in cookies { add(cookie: cookie) }
         redirects += 1
         target = next
         return nil
+    }
+
+    private static func isRouted(_ page: PageAddress, by routes: Set<String>) -> Bool {
+        RouteKey.receiving(host: page.host, path: page.path, among: routes.map { RouteKey($0) }) != nil
     }
 
     private func outcome(status: Int, body: String) -> PageCheck.Outcome {

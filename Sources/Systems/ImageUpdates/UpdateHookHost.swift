@@ -6,7 +6,7 @@ package struct UpdateHookHost: Sendable {
     package var warning: String?
 
     package init?(_ estate: Estate) {
-        var names: [String] = estate.stacks.flatMap(\.routes).map(\.hostName)
+        var names: [String] = estate.stacks.flatMap(\.exactHostNames)
         if let console = estate.consoleName { names.insert(console, at: 0) }
         let protected: [String] = estate.edge.cloudflare?.protected.map(\.hostName) ?? []
         let withoutLogin = names.filter { !protected.contains($0) }

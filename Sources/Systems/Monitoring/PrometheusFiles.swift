@@ -128,7 +128,7 @@ enum PrometheusFiles {
             http.append("fail_if_body_not_matches_regexp: [\(Quote.yaml(Escape.regularExpression(content)))]")
         }
         let name = page.address.splitBytes(at: "/").dropFirst().first ?? ""
-        if estate.edge.internalNames.contains(name) {
+        if estate.edge.privatelySignedNames.contains(name) {
             http.append("tls_config: { ca_file: \(MonitoringSystem.authority) }")
         }
         return "{ prober: http, timeout: \(page.under)ms, http: { \(http.joined(separator: ", ")) } }"

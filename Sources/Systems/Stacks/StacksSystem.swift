@@ -10,8 +10,17 @@ package enum StacksSystem: System {
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { VolumeSeeding(design) }
 
+    /// Returns the deployment, between the steps that add and remove the guards of its routes.
+    package static func stages(in design: Design) -> [Blueprint.Stage] {
+        let rules = RouteRulesStep(design)
+        return [
+            .step(system: name, rules), .estate(items(in: design)), .step(system: name, GuardRemovalStep(rules: rules)),
+        ]
+    }
+
     package static func items(in design: Design) -> [Item] {
-        design.stacks.map { stack in
+        let rules = RouteRulesStep(design)
+        return design.stacks.map { stack in
             var stack = stack
             stack.logins = design.logins
             stack.ownRegistry = design.estate.registry?.server
@@ -19,7 +28,9 @@ package enum StacksSystem: System {
             for (index, service) in stack.services.enumerated() {
                 stack.services[index].isFollowed = isFollowed(service.image, in: design)
             }
-            return Item(name, .stack(stack), needs: stack.volumes.contains { $0.seed != nil } ? name : nil)
+            let isSeeded = stack.volumes.contains { $0.seed != nil }
+            let hasRules: Bool = design.estate.stack(named: stack.name).map { rules.isNeeded(by: $0) } ?? false
+            return Item(name, .stack(stack), needs: isSeeded || hasRules ? name : nil)
         }
     }
 

@@ -30,6 +30,7 @@ enum ReleasedTypes {
         "jobs": JobStatus.self,
         "lab status": LabHostStatus.self,
         "logs": LogEntry.self,
+        "maintenance list": MaintenanceNotice.self,
         "plan": Plan.self,
         "ps": ContainerStatus.self,
         "rebalance": Balance.Plan.self,

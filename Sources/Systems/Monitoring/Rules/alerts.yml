@@ -115,6 +115,14 @@ groups:
     annotations:
       summary: "{{ $labels.route }} is down: {{ $labels.service }} has no healthy task"
       next: "trivet logs {{ $labels.service }}"
+  - alert: RouteErrors
+    # Exclude routes that had no task during the period, because RouteDown reports those.
+    expr: sum by (route) (increase(trivet_route_requests_total{class="5xx"}[10m])) / (sum by (route) (increase(trivet_route_requests_total[10m])) >= 20) > SHARE unless on (route) max by (route) (min_over_time(trivet_route_upstreams[11m])) == 0
+    for: 2m
+    labels: { severity: warning }
+    annotations:
+      summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.route }} fail with a server error"
+      next: "trivet requests {{ $labels.route }} --status 5xx"
   - alert: ServiceDown
     expr: max by (stack, service) (trivet_service_running_tasks) == 0 and max by (stack, service) (trivet_service_desired_tasks) > 0 and max by (stack, service) (trivet_service_desired_tasks offset 3m) > 0
     for: 1m
@@ -204,7 +212,8 @@ groups:
       summary: "the registry has used {{ $value | humanizePercentage }} of its quota"
       next: "trivet image prune"
   - alert: WatchFailed
-    expr: min by (instance, target) (probe_success{job="watch"}) == 0
+    # A maintenance page is expected for six hours. After that, it may have been forgotten.
+    expr: min by (instance, target) (probe_success{job="watch"}) == 0 unless on (instance) (label_replace(probe_http_status_code{job="watch"} == 503, "name", "$1", "target", "https?://([^/:?]+).*") and on (name) trivet_route_maintenance_seconds < 21600)
     for: 90s
     keep_firing_for: 1m
     labels: { severity: critical }

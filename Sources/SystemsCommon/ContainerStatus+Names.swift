@@ -1,5 +1,3 @@
-import Systems
-
 extension ContainerStatus {
     package var shortName: String { Self.short(name) }
 

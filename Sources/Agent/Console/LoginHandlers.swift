@@ -1,0 +1,61 @@
+import AgentAPI
+import HTTPTypes
+import Hummingbird
+import Systems
+
+/// The API through which the console process logs people in to the console and to routes.
+struct LoginHandlers: Sendable {
+    let gate: RouteGate
+
+    private var sessions: ConsoleSessions { gate.sessions }
+
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        addSessionRoutes(to: router)
+        router.serve(ConsoleAPI.gateCheck) { call in
+            let query = call.request.uri.queryParameters
+            func value(_ name: Substring) -> String { query[name].map(String.init) ?? "" }
+            return await gate.check(route: value("route"), name: value("name"), pass: value("pass"))
+        }
+        router.serve(ConsoleAPI.gate) { call in await gate.decide(try await call.body()) }
+        router.serve(ConsoleAPI.guest) { call in
+            guard let guest = await gate.guest(try call.parameter("session")) else {
+                throw AgentResponses.Refusal(.unauthorized, "this is not a guest's session")
+            }
+            return guest
+        }
+    }
+
+    private func addSessionRoutes(to router: Router<BasicRequestContext>) {
+        router.serve(ConsoleAPI.challenge) { _ in sessions.challenge() }
+        router.accept(ConsoleAPI.checkLink) { call in
+            let link = try await call.body()
+            do throws(ConsoleSessions.Refusal) {
+                try await sessions.check(link)
+            } catch {
+                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
+            }
+        }
+        router.serve(ConsoleAPI.logIn) { call in
+            guard let answer = try? await call.body() else {
+                throw AgentResponses.Refusal(.badRequest, "this is not a valid passkey response", isPlainText: true)
+            }
+            do throws(ConsoleSessions.Refusal) {
+                return try await sessions.enter(answer)
+            } catch {
+                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
+            }
+        }
+        router.serve(ConsoleAPI.visitor) { call in
+            guard let visitor = await sessions.visitor(try call.parameter("session")) else {
+                throw AgentResponses.Refusal(.unauthorized, "this session has expired", isPlainText: true)
+            }
+            return visitor
+        }
+        router.accept(ConsoleAPI.logOut) { call in
+            await sessions.leave(try call.parameter("session"), everywhere: false)
+        }
+        router.accept(ConsoleAPI.logOutEverywhere) { call in
+            await sessions.leave(try call.parameter("session"), everywhere: true)
+        }
+    }
+}

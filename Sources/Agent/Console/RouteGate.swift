@@ -1,0 +1,105 @@
+import Escaping
+import Estate
+import Planning
+import Systems
+
+/// Decides who may open the routes that have a login. See docs/internals/security.md, "The login before a route".
+///
+/// The host name is part of each token's signed purpose, so a token opens neither another name nor the console.
+struct RouteGate: Sendable {
+    let sessions: ConsoleSessions
+    let rules: @Sendable () async -> EdgeRules
+
+    /// The most used tickets that are remembered for one device. Without a limit, a guest could inflate the replicated
+    /// users until the other agents reject them, and with them every revocation.
+    static let ticketLimit = 100
+    private static let ticketSeconds = 60
+    private static let renewalSeconds = 86400
+
+    /// Decides one request to a route. It reads only memory, because every request waits for it.
+    func check(route: String, name: String, pass: String) async -> GateVerdict {
+        let rules = await rules()
+        guard let login = rules.routes[route]?.login, GatePass.isPlain(name), RouteKey(route).matches(name: name) else {
+            return .unknownRoute
+        }
+        guard let holder = await holder(of: pass, name: name) else {
+            let isProbe = ProbePass(name: name, seal: sessions.seal).isValid(pass, at: sessions.now())
+            return isProbe ? .admitted(person: "", groups: [], needsRenewal: false) : .needsLogin
+        }
+        guard Self.admits(holder.person, login, rules) else { return .unlisted(person: holder.person) }
+        let groups: [String] = rules.groups.filter { $0.value.contains(holder.person) }.keys.sorted()
+        return .admitted(person: holder.person, groups: groups, needsRenewal: holder.age > Self.renewalSeconds)
+    }
+
+    func decide(_ request: GateRequest) async -> GateVerdict {
+        switch request {
+        case .ticket(let name, let session, let state):
+            return await issueTicket(name: name, session: session, state: state)
+        case .enter(let name, let ticket, let states):
+            return await redeem(ticket, name: name, states: states)
+        case .leave(let name, let pass):
+            guard let device = await holder(of: pass, name: name)?.device else { return .needsLogin }
+            await sessions.people.change { $0.rounds[device, default: 0] += 1 }
+            return .loggedOut
+        }
+    }
+
+    /// Returns the guest who has this console session, or nil if it is not a guest's valid session.
+    func guest(_ session: String) async -> ConsoleGuest? {
+        guard let holder = await sessions.holder(ofSession: session), holder.role == .guest else { return nil }
+        let rules = await rules()
+        let own = rules.routes.filter { Self.admits(holder.person, $0.value.login ?? [], rules) }
+        return ConsoleGuest(person: holder.person, routes: own.keys.sorted())
+    }
+
+    /// Whether a `login` list includes the person. A group's name never admits a person of the same name.
+    private static func admits(_ person: String, _ login: [String], _ rules: EdgeRules) -> Bool {
+        login.contains { entry in rules.groups[entry]?.contains(person) ?? (entry == person) }
+    }
+
+    private func holder(of pass: String, name: String) async -> ConsoleSessions.Holder? {
+        await sessions.holder(of: sessions.seal.read("pass \(name)", pass) ?? [], lifetime: GatePass.lifetimeSeconds)
+    }
+
+    private func hasLogin(_ name: String) async -> Bool {
+        guard GatePass.isPlain(name), name != sessions.name else { return false }
+        return await rules().routes.contains { $0.value.login != nil && RouteKey($0.key).matches(name: name) }
+    }
+
+    private func issueTicket(name: String, session: String, state: String) async -> GateVerdict {
+        guard await hasLogin(name) else { return .unknownRoute }
+        guard state.utf8.count == 64, state.utf8.allSatisfy(\.isAlphanumeric) else {
+            return .refused(reason: "This login link is incomplete.")
+        }
+        guard let holder = await sessions.holder(ofSession: session) else { return .needsLogin }
+        let words: [String] = holder.words(at: sessions.now()) + [state, ConsoleSessions.number()]
+        return .ticket(token: sessions.seal.write("ticket \(name)", words), freshSession: sessions.renewal(for: holder))
+    }
+
+    private func redeem(_ ticket: String, name: String, states: [String]) async -> GateVerdict {
+        guard let words = sessions.seal.read("ticket \(name)", ticket), words.count == 5 else {
+            return .refused(reason: "This login link is not valid for this site.")
+        }
+        guard let holder = await sessions.holder(of: Array(words.prefix(3)), lifetime: Self.ticketSeconds) else {
+            return .refused(reason: "This login link has expired.")
+        }
+        guard states.contains(where: { Digest.sha256($0) == words[3] }) else {
+            return .refused(reason: "This login took too long, began in another browser, or its cookie was blocked.")
+        }
+        let now = sessions.now()
+        let prefix = "\(holder.device)."
+        let nonce = prefix + words[4]
+        let pass = sessions.seal.write("pass \(name)", holder.words(at: now))
+        // The change reaches the other hosts before the browser receives its pass.
+        return await sessions.people.change { people -> GateVerdict in
+            guard people.answered[nonce] == nil else { return .refused(reason: "This login link was already used.") }
+            let recent = people.answered.filter { $0.value > now && $0.key.hasBytePrefix(prefix) }
+            guard recent.count < Self.ticketLimit else {
+                return .refused(reason: "This device has logged in too often. Wait two minutes.")
+            }
+            // The record outlasts the ticket, because the hosts' clocks can differ.
+            people.answered[nonce] = now + 2 * Self.ticketSeconds
+            return .pass(token: pass)
+        }
+    }
+}

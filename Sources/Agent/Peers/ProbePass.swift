@@ -1,0 +1,27 @@
+import Estate
+import FoundationEssentials
+import Hosts
+import Systems
+
+/// A pass that lets Trivet's own probes through the logins of one host name for a minute.
+///
+/// Without it, a probe would judge the login's response instead of the application's.
+struct ProbePass: Sendable {
+    let name: String
+    let seal: TokenSigner
+
+    /// Returns a pass as `NAME=VALUE` for a `Cookie` header, or nil if the hosts do not serve the console.
+    static func cookie(for name: String) -> String? {
+        guard let key = HostFile.text(ConsoleSystem.key) else { return nil }
+        return ProbePass(name: name, seal: TokenSigner(key: Secret(key))).cookie(at: Int(Date().timeIntervalSince1970))
+    }
+
+    func cookie(at now: Int) -> String { "\(GatePass.cookie)=\(token(at: now))" }
+
+    func token(at now: Int) -> String { seal.write("probe \(name)", ["\(now + 60)"]) }
+
+    func isValid(_ token: String, at now: Int) -> Bool {
+        guard let word = seal.read("probe \(name)", token)?.first, let end = Int(word) else { return false }
+        return end > now
+    }
+}

@@ -1,0 +1,74 @@
+import Escaping
+import Estate
+import FoundationEssentials
+import Platform
+import Systems
+
+/// The list of routes, followed by graphs of their requests.
+struct TrafficPage: Page {
+    static let path = RoutesPage.path
+    static let title = RoutesPage.title
+    private static let headings = ["Requests per minute", "Server errors (%)", "Response time (95th percentile, ms)"]
+
+    /// The route to plot. It is empty for all routes.
+    var route = ""
+    /// One of ``MetricsPage/periods``.
+    var period = "6h"
+    /// The graphs of ``queries``, by query.
+    var graphs: [String: MetricGraph] = [:]
+
+    var command: String { RoutesPage().command }
+    var needs: ConsoleDetails.Selection? { RoutesPage().needs }
+
+    /// The PromQL queries, in the order of the headings.
+    var queries: [String] {
+        let selector = route.isEmpty ? #"route=~".+""# : "route=\(Quote.prometheusLabel(route))"
+        let window: Int = max(300, MetricQuery("", seconds: Periods.seconds(period)).step)
+        let all = "sum by (route) (rate(trivet_route_requests_total{\(selector)}[\(window)s]))"
+        let failed = "sum by (route) (rate(trivet_route_requests_total{\(selector),class=\"5xx\"}[\(window)s]))"
+        let buckets = "sum by (route, le) (rate(trivet_route_seconds_bucket{\(selector)}[\(window)s]))"
+        // A route without requests has no error rate and no response time, so the inner conditions leave it out.
+        return ["60 * \(all)", "100 * \(failed) / (\(all) > 0)", "1000 * (histogram_quantile(0.95, \(buckets)) >= 0)"]
+    }
+
+    func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
+        let list = RoutesPage().body(snapshot, now)
+        let routes: [String] = snapshot.status.routes.filter { $0.privatePort == nil }.map(\.host)
+        guard !routes.isEmpty else { return list }
+        let routeOptions: [HTML] = routes.map { Self.option($0, label: $0, chosen: route) }
+        let periodOptions: [HTML] = MetricsPage.periods.map {
+            Self.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
+        }
+        return """
+            \(list)
+            <section><h2>Traffic</h2><form class="act query" action="\(Self.path)">\
+            <select name="route" aria-label="Route"><option value="">All routes</option>\(routeOptions)</select>\
+            <select name="since" aria-label="Period">\(periodOptions)</select>\
+            <button class="button">Plot</button></form></section>
+            \(charts)
+            """
+    }
+
+    var charts: HTML {
+        var sections: [HTML] = []
+        for (heading, query) in zip(Self.headings, queries) {
+            guard let graph = graphs[query], let result = graph.result else {
+                return Self.unavailable("no host returned the metrics")
+            }
+            if let problem = result.problem(marking: query) { return Self.unavailable(problem) }
+            let idle: HTML = "<p class=\"soft\">No requests were counted in this period.</p>"
+            let chart: HTML = result.series.isEmpty ? idle : MetricChart(graph).html
+            sections.append("<section><h2>\(heading)</h2>\(chart)</section>")
+        }
+        return "<div class=\"graphs\">\(sections)</div>"
+    }
+
+    private static func unavailable(_ reason: String) -> HTML {
+        "<p class=\"soft\">The graphs are unavailable: \(reason). Use <code>trivet requests --summary</code>.</p>"
+    }
+
+    private static func option(_ value: String, label: String, chosen: String) -> HTML {
+        let selected: HTML = value == chosen ? " selected" : ""
+        return "<option value=\"\(value)\"\(selected)>\(label)</option>"
+    }
+}

@@ -1,0 +1,146 @@
+import Escaping
+
+extension EstateValidator {
+    /// The entries of every stack's `routes`, followed by those of `edge.routes`.
+    var routeEntries: [MappingCursor.Entry] {
+        let stacks = root["stacks"]?.entries ?? []
+        let ofStacks: [MappingCursor.Entry] = stacks.flatMap { $0.value.mappingValue("routes")?.entries ?? [] }
+        return ofStacks + edgeEntries
+    }
+
+    private var edgeEntries: [MappingCursor.Entry] { root["edge"]?.mappingValue("routes")?.entries ?? [] }
+
+    func routes() {
+        duplicateRoutes()
+        var all = estate.writtenRoutes
+        // The console takes precedence over a wildcard, so a redirect to it ends there.
+        if let name = estate.consoleName { all.append(WrittenRoute(key: RouteKey(name: name))) }
+        let index = RouteIndex(all)
+        let ownNames = Set(estate.routeNames)
+        var places: [RouteKey: Cursor] = [:]
+        for entry in routeEntries {
+            guard let key = RouteKey(parsing: entry.key), places[key] == nil, let route = index[key] else { continue }
+            places[key] = entry.name
+            checkLogin(of: route, effective: index.effectiveOptions(of: route), at: entry)
+            if let host = route.options.outside?.host {
+                checkOutside(host, ownNames: ownNames, at: entry.value.mappingValue("to") ?? entry.value)
+            }
+            guard let loop = index.redirectLoop(from: key) else { continue }
+            let steps = loop.map(\.description).joined(separator: " → ")
+            entry.value.mappingValue("redirect")?.fault(
+                "the redirects never end: \(steps) → …",
+                "redirect to an address that has its own route to a service"
+            )
+        }
+        let rules = estate.edgeRules
+        for stack in estate.stacks { warnOfBypasses(in: stack, rules: rules, places: places) }
+    }
+
+    private func duplicateRoutes() {
+        var owners: [RouteKey: String] = [:]
+        func claim(_ entry: MappingCursor.Entry, for owner: String) {
+            let key = entry.routeKey
+            guard let other = owners[key] else {
+                owners[key] = owner
+                return
+            }
+            entry.name.fault(
+                "`\(entry.key)` is already a route of `\(other)`",
+                "remove one, or give it another name or path"
+            )
+        }
+        for stack in root["stacks"]?.entries ?? [] {
+            for entry in stack.value.mappingValue("routes")?.entries ?? [] { claim(entry, for: stack.key) }
+        }
+        if let name = estate.monitoring?.grafana { owners[RouteKey(name: name)] = "monitoring.grafana" }
+        for entry in edgeEntries {
+            claim(entry, for: "edge")
+            guard entry.routeKey.name == estate.consoleName else { continue }
+            entry.name.fault("`\(entry.key)` uses the console's host name", "give the console its own host name")
+        }
+    }
+
+    private func checkLogin(of route: WrittenRoute, effective: RouteOptions, at entry: MappingCursor.Entry) {
+        guard effective.login != nil else {
+            entry.value.mappingValue("open")?.fault(
+                "`open` applies only to a route with a login",
+                "add `login`, or remove `open`"
+            )
+            return
+        }
+        let own = entry.value.mappingValue("login")
+        if root["console"] == nil {
+            own?.fault(
+                "a login requires the console, where people use their passkeys",
+                "add `console: { name: console.weather.example }`"
+            )
+        }
+        if !estate.servesHTTPS(route.key.name) {
+            (own ?? entry.name).fault(
+                "a login requires HTTPS, which is not configured for `\(route.key.name)`",
+                "add the name to `edge.internal`, or see docs/guides/https.md for certificates that all browsers trust"
+            )
+        }
+        for header in entry.value.mappingValue("headers")?.entries ?? [] {
+            let value = header.value.node.text?.lowercased() ?? ""
+            let isPrivate = value.containsBytes("private") || value.containsBytes("no-store")
+            guard header.key.lowercased().hasByteSuffix("cache-control"), !isPrivate else { continue }
+            header.name.fault(
+                "shared caches could serve this route's responses without a login",
+                "use a value with `private` or `no-store`, or leave `\(header.key)` out"
+            )
+        }
+    }
+
+    private func checkOutside(_ host: String, ownNames: Set<String>, at place: Cursor) {
+        if ownNames.contains(host) {
+            place.fault(
+                "`\(host)` is served by this estate, so requests would return to the edge",
+                "use the outside server's own address, or `{ redirect: \(host) }` to send visitors there"
+            )
+        } else if isOwnServer(host) {
+            place.fault(
+                "`\(host)` belongs to a host of this estate, whose own ports a route must not expose",
+                "use the address of another server, or run the application as a stack"
+            )
+        }
+    }
+
+    private func isOwnServer(_ host: String) -> Bool {
+        if host == estate.registry?.name || AddressRange(Network.dockerBridges)?.contains(host) == true { return true }
+        return estate.hostAliases.contains { alias in
+            alias.lowercased() == host || IPv6Range(alias)?.contains(host) == true
+        }
+    }
+
+    /// Warns about open routes that reach the same pages of a service as a guarded route.
+    private func warnOfBypasses(in stack: StackSpec, rules: EdgeRules, places: [RouteKey: Cursor]) {
+        let guarded = stack.routes.filter { rules.options(of: $0.key.description).isGuarded }
+        let protected: [String] = estate.edge.cloudflare?.protected.map(\.hostName) ?? []
+        for route in stack.routes where !rules.options(of: route.key.description).isGuarded {
+            let isIntended = route.directives.waivesGuard || protected.contains(route.hostName)
+            let other = guarded.first { candidate in
+                let counterpart = RouteKey(name: route.hostName, path: candidate.path)
+                return route.bypasses(candidate, guardsSamePath: rules.options(of: counterpart.description).isGuarded)
+            }
+            guard !isIntended, let other else { continue }
+            places[route.key]?.warn(
+                "`\(route.key)` reaches `\(route.service)` without the guard of `\(other.key)`: guard it too, or set `login: off` if it is meant to be open"
+            )
+        }
+    }
+}
+
+extension Route {
+    /// The paths at which the service receives this route's requests.
+    private var servedPaths: RouteKey {
+        RouteKey(name: "\(service):\(port)", path: options.stripsPath == true ? "" : path)
+    }
+
+    /// - Parameter guardsSamePath: whether this route's host name has a guard at the other route's path.
+    fileprivate func bypasses(_ other: Route, guardsSamePath: Bool) -> Bool {
+        let keepsPaths = options.stripsPath != true && other.options.stripsPath != true
+        if guardsSamePath, keepsPaths { return false }
+        return servedPaths.covers(other.servedPaths) || other.servedPaths.covers(servedPaths)
+    }
+}

@@ -1,0 +1,70 @@
+import Escaping
+
+/// The target of a redirect or of a route to an outside server, written as `[scheme://]host[:port][/path]`.
+struct TargetAddress {
+    let scheme: String?
+    /// An ASCII host name, or an IP address in its usual spelling without brackets.
+    let host: String
+    let port: Int?
+    /// The path without a trailing slash.
+    let path: String
+
+    init?(_ text: String) {
+        let afterScheme = text.bytes(after: "://")
+        let parts = RouteKey(afterScheme ?? text)
+        let isIPv6 = parts.name.hasBytePrefix("[")
+        let written = isIPv6 ? parts.name.bytes(before: "]") + "]" : parts.name.bytes(before: ":")
+        let rest = parts.name.trimmingBytePrefix(written)
+        let port: Int? = rest.hasBytePrefix(":") ? Names.port(rest.trimmingBytePrefix(":")) : nil
+        guard let host = Self.canonical(written), rest.isEmpty || port != nil, Self.isPlain(parts.path) else {
+            return nil
+        }
+        scheme = afterScheme == nil ? nil : text.bytes(before: "://").lowercased()
+        self.host = host
+        self.port = port
+        path = Paths.components(of: parts.path).map { "/" + $0 }.joined()
+    }
+
+    var text: String {
+        var result = host.containsBytes(":") ? "[\(host)]" : host
+        if let scheme { result = "\(scheme)://\(result)" }
+        if let port { result += ":\(port)" }
+        return result + path
+    }
+
+    var hasDefaultPort: Bool { port == nil || port == 80 || port == 443 }
+
+    /// Whether the host is a loopback, link-local, unspecified or multicast address, or a well-known name for one.
+    var isLocal: Bool {
+        if Route.isLocalhost(host) || Self.localNames.contains(host) || host.hasByteSuffix(".trivet") { return true }
+        return Self.localRanges.contains { range in
+            AddressRange(range)?.contains(host) ?? IPv6Range(range)?.contains(host) ?? false
+        }
+    }
+
+    private static let localNames = [
+        "localhost.localdomain", "ip6-localhost", "ip6-loopback", "metadata.google.internal",
+    ]
+    private static let localRanges = [
+        "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/96", "fe80::/10", "ff00::/8",
+    ]
+
+    private static func canonical(_ host: String) -> String? {
+        if host.hasBytePrefix("[") {
+            guard let address = IPv6Range(host.trimmingBytePrefix("[").bytes(before: "]"))?.description else {
+                return nil
+            }
+            let mapped = address.trimmingBytePrefix("::ffff:")
+            return AddressRange.address(mapped) == nil ? address : mapped
+        }
+        // Resolvers read `127.1`, `0x7f000001` and `0177.0.0.1` as addresses, so only four plain numbers are accepted.
+        let last = host.lowercased().splitBytes(at: ".").last ?? ""
+        guard last.utf8.allSatisfy(Names.isDigit) || last.hasBytePrefix("0x") else { return HostName.exact(host) }
+        return AddressRange(host)?.description == host ? host : nil
+    }
+
+    private static func isPlain(_ path: String) -> Bool {
+        path.utf8.count <= Limit.pathBytes.maximum && !RouteKey.hasRedundantSegment(path)
+            && path.utf8.allSatisfy { Names.isAlphanumeric($0) || "/-._~@+%:,=!()".utf8.contains($0) }
+    }
+}

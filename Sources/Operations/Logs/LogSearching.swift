@@ -1,0 +1,42 @@
+import AgentAPI
+import Planning
+package import Platform
+package import Systems
+
+/// Searches the logs on all hosts for `trivet logs --grep`.
+package struct LogSearching: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    /// Shows the matches, and then fails if the search has missed a host or a part of a log.
+    package func run(_ search: LogSearch, show: @Sendable ([LogEntry]) async -> Void) async throws {
+        if let fault = search.fault { throw Failure(.invalid, fault, next: "trivet logs --help") }
+        let result = try await fetch(search)
+        if let fault = result.fault {
+            throw Failure(.invalid, fault, next: "put a backslash before characters such as ( and [ to match them")
+        }
+        await show(result.lines)
+        if let remark = result.remark { say(result.hasMore ? "\(remark) (see --tail and --until)" : remark) }
+        guard !result.gaps.isEmpty else { return }
+        let narrowing = "name fewer services, simplify the pattern, or use --since or a longer --timeout"
+        throw Failure(
+            .failed,
+            "the search is incomplete",
+            words: result.gaps.joined(separator: "\n"),
+            next: result.missing.isEmpty ? narrowing : "trivet status"
+        )
+    }
+
+    private func fetch(_ search: LogSearch) async throws -> LogSearchResult {
+        do {
+            return try await agents.ask { inventory, session in
+                try inventory.check(search.names)
+                return try await session.get(LogSearchAPI.request(for: search), within: Double(search.seconds + 15))
+            }
+        } catch var failure as Failure where failure.kind == .refused {
+            failure.next = "if the hosts run an older version of Trivet, run `trivet apply`"
+            throw failure
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import Escaping
+
+/// A step of the login to a route, which the console process asks the agent to decide. A `name` is a host name.
+package enum GateRequest: Sendable, Codable {
+    /// Exchanges a console session for a ticket. The `state` is the digest of the browser's state cookie.
+    case ticket(name: String, session: String, state: String)
+    /// Exchanges a ticket for a pass. The `states` are the values of the browser's state cookies.
+    case enter(name: String, ticket: String, states: [String])
+    /// Logs the pass's device out of all names.
+    case leave(name: String, pass: String)
+}
+
+/// The agent's decision about a request to a route with a login, or about a ``GateRequest``.
+package enum GateVerdict: Sendable, Equatable, Codable {
+    /// The request may reach the application. The person is empty for Trivet's own probes.
+    case admitted(person: String, groups: [String], needsRenewal: Bool)
+    case needsLogin
+    /// The person is logged in, but the route does not list them.
+    case unlisted(person: String)
+    /// The agent knows no login for this route or name.
+    case unknownRoute
+    /// A new ticket, with a renewed console session if one is due.
+    case ticket(token: String, freshSession: String?)
+    case pass(token: String)
+    case loggedOut
+    case refused(reason: String)
+}
+
+/// The cookie that admits a browser to the routes of one host name.
+package enum GatePass {
+    package static let cookie = "__Host-trivet-pass"
+    package static let lifetimeSeconds = 7 * 86400
+
+    /// Whether text has the form of a host name or token, and is therefore safe in a URL and in a cookie.
+    package static func isPlain(_ text: String) -> Bool {
+        (1...253).contains(text.utf8.count) && text.utf8.allSatisfy { $0.isAlphanumeric || "-_.".utf8.contains($0) }
+    }
+}
+
+/// A logged-in guest, and the routes that they may open.
+package struct ConsoleGuest: Sendable, Codable {
+    package var person: String
+    package var routes: [String]
+
+    package init(person: String, routes: [String]) {
+        self.person = person
+        self.routes = routes
+    }
+}

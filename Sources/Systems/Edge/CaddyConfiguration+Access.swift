@@ -1,0 +1,108 @@
+import EngineTypes
+import Escaping
+import Estate
+
+/// Caddy's part of a route's `allow` and `login`. It names no people, so they can change without a reload.
+extension CaddyConfiguration {
+    static func accessChecks(_ site: ServedRoute) -> [Route] {
+        var steps: [Route] = site.nameHasGuard ? [dotSegments] : []
+        if let ranges = site.options.allow {
+            steps += refusing(by: [failure(403)], except: ranges, probesFrom: [loopback])
+            steps.append(Route(handle: [privateCaching]))
+        }
+        if site.options.login != nil {
+            steps.append(
+                Route(handle: [gate(site.guardKey), privateCaching], match: outside(site.options.openPaths ?? []))
+            )
+        }
+        return steps
+    }
+
+    /// Runs the handlers unless the visitor's address is in one of the ranges, or the request is Trivet's own probe.
+    static func refusing(by handlers: [Handler], except ranges: [String], probesFrom hosts: [String]) -> [Route] {
+        // The `forwarded` option believes this header from any peer, so overwrite it with the verified address.
+        let verified: JSONValue = ["set": ["X-Forwarded-For": ["{http.request.header.X-Real-IP}"]]]
+        var admitted = [Match(remote: .init(ranges: hosts, forwarded: true), header: [EdgePages.probeHeader: ["*"]])]
+        if !ranges.isEmpty { admitted.append(Match(remote: .init(ranges: ranges, forwarded: true))) }
+        return [
+            Route(handle: [Handler("headers", ["request": verified])]),
+            Route(handle: handlers, match: [Match(not: admitted)]),
+        ]
+    }
+
+    /// Sends `/.trivet/` to the console on names with a login. It matches the raw path, which the console receives.
+    static func loginEndpoints(_ sites: [ServedRoute]) -> [Route] {
+        let names = Set(sites.filter { $0.options.login != nil }.map(\.key.name)).sorted()
+        guard !names.isEmpty else { return [] }
+        let endpoint = Route(
+            handle: [console],
+            match: [Match(expression: condition("uri", matches: #"^/\.trivet/[\w/-]*(\?|$)"#))]
+        )
+        return [Route(handle: [Handler(routes: [endpoint])], match: [Match(host: names)])]
+    }
+
+    /// Returns proxies that hide Trivet's cookies from the application, and name the person who has passed the gate.
+    ///
+    /// The proxy itself sets the identity, because a visitor could remove an earlier header with `Connection`.
+    static func withIdentity(_ proxy: Handler, methods: [String]?) -> [Route] {
+        var anonymous = proxy
+        anonymous.fields["headers"]["request"]["replace"]["Cookie"] = [
+            substitution(of: #"(^|;)\s*__Host-trivet[^;]*"#), substitution(of: #"^;\s*"#),
+        ]
+        var named = anonymous
+        named.fields["headers"]["request"]["set"]["Remote-User"] = ["{http.vars.trivet_user}"]
+        named.fields["headers"]["request"]["set"]["Remote-Groups"] = ["{http.vars.trivet_groups}"]
+        return [
+            Route(handle: [named], match: [Match(method: methods, vars: ["trivet_login": ["passed"]])]),
+            Route(handle: [anonymous], match: methods.map { [Match(method: $0)] }),
+        ]
+    }
+
+    /// Asks the console whether the request may continue. Any response other than 2xx goes to the visitor.
+    private static func gate(_ key: RouteKey) -> Handler {
+        let remember: JSONValue = [
+            "handler": "vars", "trivet_login": "passed", "trivet_user": "{http.reverse_proxy.header.Remote-User}",
+            "trivet_groups": "{http.reverse_proxy.header.Remote-Groups}",
+        ]
+        let question: JSONValue = [
+            "Trivet-Route": list([key.description]), "Trivet-Method": ["{http.request.method}"],
+            "Trivet-Uri": ["{http.request.uri}"],
+        ]
+        var gate = Handler("reverse_proxy", ["load_balancing": retries, "trusted_proxies": list([loopback])])
+        gate.fields["upstreams"] = upstream("unix/\(ConsoleSystem.socket)")
+        gate.fields["rewrite"] = ["method": "GET", "uri": "/gate/check?"]
+        gate.fields["headers"]["request"] = ["set": question, "delete": ["Upgrade", "Connection", "Expect"]]
+        gate.fields["handle_response"] = [["match": ["status_code": [2]], "routes": [["handle": [remember]]]]]
+        return gate
+    }
+
+    /// Matches all but the plain spelling of the open paths. A percent sign in the decoded path could be decoded again.
+    private static func outside(_ openPaths: [String]) -> [Match]? {
+        guard !openPaths.isEmpty else { return nil }
+        let prefixes = openPaths.map(Escape.regularExpression).joined(separator: "|")
+        let isOpen = condition("uri", matches: "(?i)^(\(prefixes))([/?]|$)")
+        let isEncodedTwice = condition("uri.path", matches: "%")
+        return [Match(not: [Match(expression: "\(isOpen) && !\(isEncodedTwice)")])]
+    }
+
+    /// Refuses `.` and `..` in a path, because Caddy matches the cleaned path but forwards the original.
+    private static var dotSegments: Route {
+        let separator = #"[/\\;]|%2f|%5c|%3b"#
+        let pattern = #"(?i)(\#(separator))(\.|%2e)(\.|%2e)?(\#(separator)|$)"#
+        return Route(handle: [failure(400)], match: [Match(expression: condition("uri.path", matches: pattern))])
+    }
+
+    /// Keeps a response out of shared caches such as Cloudflare's, which would serve it to anybody.
+    private static var privateCaching: Handler {
+        let shared = substitution(of: #"(?i),\s*(public|private(="[^"]*")?|s-maxage=[^,]*|$)"#)
+        return changingResponse([
+            "set": ["Cache-Control": ["private, {http.response.header.Cache-Control}"]],
+            "delete": ["CDN-Cache-Control", "Cloudflare-CDN-Cache-Control", "Surrogate-Control"],
+            "replace": ["Cache-Control": [shared]],
+        ])
+    }
+
+    private static func condition(_ part: String, matches pattern: String) -> String {
+        "{http.request.\(part)}.matches(\(Quote.json(pattern)))"
+    }
+}

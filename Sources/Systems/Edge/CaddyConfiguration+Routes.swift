@@ -1,0 +1,114 @@
+import EngineTypes
+import Escaping
+import Estate
+
+/// The steps that a request takes through its route. See docs/internals/edge.md, "The steps of a route".
+extension CaddyConfiguration {
+    /// Nests the steps, so that requests for other routes pay for only one comparison.
+    static func route(_ site: ServedRoute, resolverPort: Int, _ wayIn: IngressSettings) -> Route {
+        let responds = site.responder == site.key
+        let headers = responseHeaders(site.options)
+        var steps: [Route] = []
+        if !headers.isEmpty {
+            steps.append(Route(handle: [Handler("vars", [headersVariable: .string(site.key.description)])]))
+        }
+        steps += accessChecks(site)
+        if responds {
+            steps.append(maintenance(of: site.key, wayIn))
+            steps += uploadLimit(site.options.uploadBytes)
+            steps += headers
+            if site.options.compresses == true { steps.append(compression) }
+            steps += response(site, resolverPort: resolverPort)
+        }
+        let tag = logTag(route: site.responder.description, isLogged: site.isLogged)
+        return Route(handle: [tag, Handler(routes: steps)], match: [requests(for: site)], terminal: responds)
+    }
+
+    /// The variable that tells the error routes whose response headers to send.
+    static let headersVariable = "trivet_headers"
+
+    static func responseHeaders(_ options: RouteOptions) -> [Route] {
+        var changes: JSONValue = [:]
+        for (name, value) in options.headers ?? [:] { changes["set"][name] = list([Escape.caddy(value)]) }
+        if let names = options.removedHeaders { changes["delete"] = list(names) }
+        var steps: [Route] = changes.members.isEmpty ? [] : [Route(handle: [changingResponse(changes)])]
+        if let seconds = options.hstsSeconds {
+            let hsts = changingResponse(["set": ["Strict-Transport-Security": list(["max-age=\(seconds)"])]])
+            steps.append(Route(handle: [hsts], match: overHTTPS))
+        }
+        return steps
+    }
+
+    /// Redirects to the target followed by the request's path and query.
+    static func redirection(to target: String, status: Int64) -> Handler {
+        let location = list([target + "{http.request.uri}"])
+        return Handler("static_response", ["status_code": .integer(status), "headers": ["Location": location]])
+    }
+
+    private static var overHTTPS: [Match] {
+        [Match(scheme: "https"), Match(remote: .init(ranges: [loopback]), header: ["X-Forwarded-Proto": ["https"]])]
+    }
+
+    private static func requests(for site: ServedRoute) -> Match {
+        let key = site.key
+        if key.path.isEmpty { return Match(host: [key.name]) }
+        guard site.options.isGuarded else { return Match(host: [key.name], path: [key.path, key.path + "/*"]) }
+        // Some applications read a backslash as a slash, and ignore the rest of a segment after a semicolon.
+        let segments: [String] = Paths.components(of: key.path).map {
+            #"([/\\]|;[^/]*/)+"# + Escape.regularExpression($0)
+        }
+        let pattern: String = "(?i)^" + segments.joined() + #"([/\\;]|$)"#
+        return Match(host: [key.name], pathPattern: ["pattern": pattern])
+    }
+
+    /// Compares `Content-Length` first, because Caddy's own limit responds with 502 to a body of known length.
+    private static func uploadLimit(_ bytes: Int?) -> [Route] {
+        guard let bytes else { return [] }
+        let length = "{http.request.header.Content-Length}"
+        return [
+            Route(handle: [failure(413)], match: [Match(expression: "\(length) != \"\" && int(\(length)) > \(bytes)")]),
+            Route(handle: [Handler("request_body", ["max_size": .integer(Int64(bytes))])]),
+        ]
+    }
+
+    /// Compresses text. Caddy would also corrupt partial responses and delay event streams, so both are left out.
+    private static var compression: Route {
+        var encode = Handler("encode", ["encodings": ["zstd": [:], "gzip": [:]], "prefer": ["zstd", "gzip"]])
+        encode.fields["match"]["headers"]["Content-Type"] = list([
+            "text/html*", "text/plain*", "text/css*", "text/csv*", "text/markdown*", "text/calendar*", "*javascript*",
+            "*/json*", "*+json*", "*/xml*", "*+xml*", "application/wasm",
+        ])
+        let exceptions = [Match(header: ["Range": ["*"]]), Match(header: ["Accept": ["*text/event-stream*"]])]
+        return Route(handle: [encode], match: [Match(not: exceptions)])
+    }
+
+    private static func response(_ site: ServedRoute, resolverPort: Int) -> [Route] {
+        if site.isPaused { return [Route(handle: [plannedOutage, failure(503)])] }
+        if let redirect = site.options.redirect { return redirectSteps(redirect, from: site.key.path) }
+        let strip: [Route] = site.options.stripsPath == true ? [stripping(site.key.path)] : []
+        return strip + proxies(site, resolverPort: resolverPort)
+    }
+
+    /// Removes a path prefix. The rest always starts with a slash, so it cannot extend the host name of a redirect.
+    private static func stripping(_ path: String) -> Route {
+        let slash: JSONValue = ["find": "^(/|%2[fF])?", "replace": "/"]
+        return Route(handle: [Handler("rewrite", ["strip_path_prefix": .string(path), "path_regexp": [slash]])])
+    }
+
+    private static func redirectSteps(_ redirect: RouteOptions.Redirect, from path: String) -> [Route] {
+        var steps: [Route] = []
+        if !path.isEmpty {
+            // Stripping leaves a slash, but `/old` should lead to `/new` and not to `/new/`.
+            let withoutSlash = substitution(of: #"^([^?]*)/(\?|$)"#, by: "$1$2")
+            let change = changingResponse(["replace": ["Location": [withoutSlash]]])
+            steps = [Route(handle: [change], match: [Match(path: [path])]), stripping(path)]
+        }
+        let status: Int64 = redirect.isTemporary ? 307 : 308
+        var target = Escape.caddy(redirect.target)
+        if !target.containsBytes("://") {
+            steps.append(Route(handle: [redirection(to: "https://" + target, status: status)], match: overHTTPS))
+            target = "http://" + target
+        }
+        return steps + [Route(handle: [redirection(to: target, status: status)])]
+    }
+}

@@ -1,0 +1,178 @@
+import AsyncHTTPClient
+import Engines
+import Escaping
+import Foundation
+import HTTPTypes
+import Hummingbird
+import Logging
+import NIOCore
+import NIOEmbedded
+import Testing
+
+@testable import Agent
+@testable import Console
+
+/// The console's real routes, connected to the agent's real handlers over a Unix socket.
+struct GateServerTests {
+    private struct Browser {
+        let router = Hummingbird.Router(context: ConsoleRequestContext.self)
+
+        init(socket: String) {
+            let wire = Wire(http: .shared, socket: socket, deadline: .seconds(3600))
+            let login = PasskeyLogin(name: GateFixture.console, agent: wire)
+            ConsoleServer(source: HostSource(agent: wire, orders: wire), login: login).addRoutes(to: router)
+            GateServer(login: login, agent: GateClient(agent: wire)).addRoutes(to: router)
+        }
+
+        func send(_ url: String, _ headers: [String: String] = [:], method: HTTPRequest.Method = .get) async throws
+            -> Response
+        {
+            let rest = url.trimmingBytePrefix("https://")
+            let path = "/" + (rest.bytes(after: "/") ?? "")
+            var head = HTTPRequest(method: method, scheme: "http", authority: rest.bytes(before: "/"), path: path)
+            for (name, value) in headers {
+                if let field = HTTPField.Name(name) { head.headerFields[field] = value }
+            }
+            let request = Request(head: head, body: RequestBody(buffer: ByteBuffer()))
+            return try await router.buildResponder().respond(to: request, context: Self.context())
+        }
+
+        /// Sends Caddy's question about a navigation, with some headers replaced.
+        func check(_ changes: [String: String] = [:]) async throws -> Response {
+            let usual = [
+                "Trivet-Route": "photos.example", "Trivet-Method": "GET", "Trivet-Uri": "/a%20b?c=d&e=f+g",
+                "Sec-Fetch-Mode": "navigate",
+            ]
+            return try await send("Photos.example:8443/gate/check?", usual.merging(changes) { $1 })
+        }
+
+        private static func context() -> ConsoleRequestContext {
+            ConsoleRequestContext(source: .init(channel: EmbeddedChannel(), logger: Logger(label: "test")))
+        }
+    }
+
+    private func withBrowser(hasGate: Bool = true, _ body: (Browser, GateFixture) async throws -> Void) async throws {
+        let host = await GateFixture()
+        let socket = "/tmp/gate-\(UUID().uuidString.lowercased()).sock"
+        defer { try? FileManager.default.removeItem(atPath: socket) }
+        let router = Hummingbird.Router(context: BasicRequestContext.self)
+        if hasGate { LoginHandlers(gate: host.gate).addRoutes(to: router) }
+        let (started, signal) = AsyncStream.makeStream(of: Void.self)
+        var logger = Logger(label: "test")
+        logger.logLevel = .critical
+        let application = Application(
+            router: router,
+            configuration: .init(address: .unixDomainSocket(path: socket)),
+            onServerRunning: { _ in signal.finish() },
+            logger: logger
+        )
+        let server = Task {
+            defer { signal.finish() }
+            try await application.run()
+        }
+        defer { server.cancel() }
+        for await _ in started {}
+        try await body(Browser(socket: socket), host)
+    }
+
+    @Test func `two tabs log in at once, return to their port and page, and log out`() async throws {
+        try await withBrowser { browser, host in
+            let tabs = [try await browser.check(), try await browser.check()]
+            #expect(tabs[0].cookie.bytes(before: "=") != tabs[1].cookie.bytes(before: "="))
+            #expect(try await browser.check(["Cookie": tabs[0].cookie]).cookie == tabs[0].cookie)
+            var jar = ["Cookie": "a=b; \(tabs[0].cookie); \(tabs[1].cookie)"]
+            var pass = ""
+            for tab in tabs {
+                #expect(try await browser.send(tab.field("Location")).code == 401)
+                let back = try await browser.send(tab.field("Location"), ["Cookie": "__Host-trivet=\(host.session())"])
+                #expect(try await browser.send(back.field("Location")).code == 403)
+                let entered = try await browser.send(back.field("Location"), jar)
+                #expect(entered.field("Location") == "https://photos.example:8443/a%20b?c=d&e=f+g")
+                #expect(entered.field("Set-Cookie").contains("Secure; HttpOnly; SameSite=Lax; Path=/"))
+                pass = entered.cookie
+            }
+            jar = ["Cookie": pass]
+            let leave = "photos.example/.trivet/leave"
+            #expect(try await browser.send(leave, jar, method: .post).code == 403)
+            let admitted = try await browser.check(jar)
+            #expect([admitted.field("Remote-User"), admitted.field("Remote-Groups")] == ["bob", "trustees"])
+            host.advance(2 * 86400)
+            #expect(try await browser.check(jar).code == 303)
+            jar["Trivet-Method"] = "POST"
+            jar["Sec-Fetch-Site"] = "same-origin"
+            #expect(try await browser.check(jar).code == 204)
+            #expect(try await browser.send(leave, jar, method: .post).code == 200)
+            #expect(try await browser.check(jar).code == 401)
+        }
+    }
+
+    @Test func `only a navigation is sent to the login, and outside a form's redirects`() async throws {
+        try await withBrowser { browser, _ in
+            for change in [["Trivet-Method": "POST"], ["Sec-Fetch-Mode": "cors"], ["Sec-Fetch-Dest": "iframe"]] {
+                let response = try await browser.check(change)
+                #expect(response.code == 401)
+                #expect(response.field("Refresh") == "absent")
+            }
+            let foreign = try await browser.check(["Trivet-Uri": "//evil.example"])
+            #expect(foreign.field("Location").contains("&to=%2F&"))
+            let form = try await browser.check(["Sec-Fetch-Site": "same-origin", "Trivet-Uri": "/"])
+            #expect(form.code == 401)
+            #expect(form.field("Refresh") == "0; url=https://photos.example:8443/.trivet/login?to=%2F")
+        }
+    }
+
+    @Test func `every step refuses a foreign return path`() async throws {
+        try await withBrowser { browser, host in
+            let ticket = await host.ticket()
+            let steps = [
+                "photos.example/.trivet/login?", "\(GateFixture.console)/pass?name=photos.example&",
+                "photos.example/.trivet/enter?ticket=\(ticket)&",
+            ]
+            for path in [
+                "", "//a.example", "/\\a.example", "/\t/a.example", "https://a.example", "@a.example", "/\r\n",
+            ] {
+                for step in steps {
+                    let url = "\(step)to=\(Escape.url(path))"
+                    let response = try await browser.send(url, ["Cookie": "__Host-trivet-state-1=state"])
+                    #expect(response.code == 400, "\(url)")
+                }
+            }
+        }
+        for site in ["photos.example:1@a.example", "a.example/photos.example", ":443"] {
+            #expect(GateSite(site) == nil)
+        }
+    }
+
+    @Test func `a person without groups gets an empty header, and without a decision nobody passes`() async throws {
+        for hasGate in [true, false] {
+            try await withBrowser(hasGate: hasGate) { browser, host in
+                let pass = await host.enter(host.ticket("ann"))
+                let response = try await browser.check(["Cookie": "__Host-trivet-pass=\(pass)"])
+                #expect(response.code == (hasGate ? 204 : 503))
+                #expect(response.field("Remote-Groups") == (hasGate ? "" : "absent"))
+            }
+        }
+    }
+
+    @Test func `a guest is refused at every path of the console`() async throws {
+        let open: Set<String> = ["trivet.css", "trivet.js", "favicon.ico", "join", "enter", "leave", "pass", ".trivet"]
+        try await withBrowser { browser, host in
+            let headers = ["Cookie": "__Host-trivet=\(host.session())", "Sec-Fetch-Site": "same-origin"]
+            #expect(browser.router.routes.count > 20)
+            for route in browser.router.routes {
+                let parts = route.path.description.splitBytes(at: "/")
+                if open.contains(parts.first ?? "") { continue }
+                let filled: [String] = parts.map { $0.containsByte(of: ":{") ? "restart" : $0 }
+                let url = GateFixture.console + "/" + filled.joined(separator: "/")
+                let response = try await browser.send(url, headers, method: route.method)
+                #expect(response.code == 403, "\(url)")
+            }
+        }
+    }
+}
+
+extension Response {
+    fileprivate var code: Int { status.code }
+    fileprivate var cookie: String { field("Set-Cookie").bytes(before: ";") }
+    fileprivate func field(_ name: String) -> String { HTTPField.Name(name).flatMap { headers[$0] } ?? "absent" }
+}

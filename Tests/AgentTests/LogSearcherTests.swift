@@ -1,0 +1,71 @@
+import Hosts
+import Engines
+import Planning
+import Platform
+import Systems
+import TestSupport
+import Testing
+
+@testable import Agent
+
+struct LogSearcherTests {
+    private static let docker = #"""
+        #!/bin/sh
+        [ "$4" = all ] && depth=+1 || depth=$4
+        {
+          echo '2026-12-22T04:00:00.000000000Z early timeout'
+          echo '2026-12-22T06:00:01.000000000+01:00 timeout 1'
+          seq -f '2026-12-22T05:00:02.%09gZ filler' 6000
+          echo '2026-12-22T05:00:04.000000000Z timeout 2'
+        } | tail -n "$depth"
+        echo '2026-12-22T05:00:03.000000000Z -e $(refused)' >&2
+        """#
+    private static let web = ContainerStatus(
+        host: "kestrel",
+        stack: "site",
+        service: "web",
+        id: "c1",
+        name: "site_web.1",
+        image: "web",
+        state: .running
+    )
+
+    private func search(_ pattern: String) async throws -> LogSearchResult {
+        let scratch = try ScratchDirectory()
+        try scratch.write(["docker": Self.docker], mode: "0755")
+        let searcher = LogSearcher(host: "kestrel") { command in
+            var command = command
+            command.environment["PATH"] = "\(scratch.path):/usr/bin:/bin"
+            return try await Shell.run(command)
+        }
+        var wanted = LogSearch(pattern: pattern)
+        wanted.range = LogRange(tail: 3, since: LogTime("2026-12-22T05:00:00Z"))
+        wanted.seconds = 3600
+        return try await searcher.search(wanted, in: [Self.web])
+    }
+
+    @Test(arguments: [
+        ("timeout|refused", "timeout 1,-e $(refused),timeout 2"), (#"^timeout \d$"#, "timeout 1,timeout 2"),
+        (#"-e \$\("#, "-e $(refused)"), ("2026", ""), ("filler", "filler,filler,filler"),
+    ])
+    func `a search returns the newest matches of its period once and in order`(pattern: String, texts: String)
+        async throws
+    {
+        let result = try await search(pattern)
+        let found: String = result.lines.map(\.text).joined(separator: ",")
+        #expect(found == texts)
+        #expect(result.hasMore == (pattern == "filler"))
+        #expect(result.gaps.isEmpty)
+    }
+
+    @Test func `an invalid pattern is reported`() async throws {
+        let result = try await search("(")
+        #expect(result.fault != nil)
+    }
+
+    @Test func `a search that runs out of time names the container`() async throws {
+        let searcher = LogSearcher(host: "kestrel") { _ in CommandResult(status: 124) }
+        let result = try await searcher.search(LogSearch(pattern: "a"), in: [Self.web])
+        #expect(result.gaps == ["the search of site_web.1 did not finish: the time limit was reached"])
+    }
+}
