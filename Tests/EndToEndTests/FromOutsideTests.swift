@@ -26,7 +26,8 @@ extension EndToEnd.FromOutside {
             #expect(metrics.code == 404)
             #expect(metrics.body.contains("private network"))
         }
-        let names = TestLab.pages.map { "\(lab.hosts[0].outside) \($0.0)\n" }.joined()
+        try await Self.expectRedirectPathAndLogin(lab, root: root)
+        let names = Self.routeNames.map { "\(lab.hosts[0].outside) \($0)\n" }.joined()
         let routes = try await lab.withNames(names, "routes", "--root", root)
         routes.expect(0).says("weather.example", "ACME", lab.hosts[0].outside)
         try await lab.trivet("routes", "--format", "json").expect(0).says("weather.example")
@@ -133,6 +134,26 @@ extension EndToEnd.FromOutside {
         try await cloud.stop()
     }
 
+    private static var routeNames: [String] { TestLab.pages.map { $0.0 } + ["www.weather.example"] }
+
+    private static func expectRedirectPathAndLogin(_ lab: TestLab, root: String) async throws {
+        for host in lab.hosts {
+            try await eventually("www redirects over HTTPS on \(host.host)", within: .seconds(60)) {
+                let visit = try await lab.visit("https://www.weather.example/a?b=c", at: host.outside, root: root)
+                return visit.code == 308 && visit.headers.contains("location: https://weather.example/a?b=c")
+            }
+        }
+        let address = lab.hosts[0].outside
+        let station = try await lab.visit("https://weather.example/api/healthz", at: address, root: root)
+        #expect(station.body.contains("\"healthy\""), "\(station.body)")
+        let installer = try await lab.visit(
+            "https://blog.weather.example/wp-admin/install.php",
+            at: address,
+            root: root
+        )
+        #expect(installer.code == 401, "\(installer.headers)")
+    }
+
     private static func secondApply(_ cloud: Cloud) async throws {
         let before = try await cloud.writes()
         try await cloud.trivet("apply", "--yes").expect(0).says("Nothing to do")
@@ -150,7 +171,7 @@ extension EndToEnd.FromOutside {
             try await cloud.visit("https://sun.weather.example/").code == 200
         }
         let names =
-            TestLab.pages.map { "\(cloud.address) \($0.0)\n" }.joined() + "\(cloud.address) sun.weather.example\n"
+            routeNames.map { "\(cloud.address) \($0)\n" }.joined() + "\(cloud.address) sun.weather.example\n"
         try await cloud.lab.withNames(names, "routes", "--root", cloud.root).expect(0).says("Cloudflare")
     }
 
@@ -182,6 +203,7 @@ extension EndToEnd.FromOutside {
         try cloud.lab.edit("trivet.yaml", "zones: [weather.example]", "zones: []")
         // Without HTTPS nobody could log in there.
         try cloud.lab.edit("trivet.yaml", "console: { name: console.weather.example }", "")
+        try cloud.lab.edit("trivet.yaml", ", login: [admin]", "")
         try await cloud.trivet("apply", "--yes").expect(0).says("delete the tunnel")
         let state = try await cloud.state()
         #expect(state.records.isEmpty)

@@ -15,7 +15,11 @@ storage:
   engine: ceph                  # Keep three copies of every file, on the hosts' disks.
   keep_removed: 7d              # A removed volume can be restored for this long.
 
-edge: { acme: { email: ops@weather.example } }   # Get HTTPS certificates. See docs/guides/https.md.
+edge:
+  acme: { email: ops@weather.example }           # Get HTTPS certificates. See docs/guides/https.md.
+  routes:
+    www.weather.example: { redirect: weather.example }
+
 console: { name: console.weather.example }       # Serve the web console. See docs/guides/console.md.
 
 database:
@@ -31,6 +35,7 @@ stacks:
     compose: stacks/site.yaml
     routes:
       weather.example: web:80
+      weather.example/api: { to: station:80, strip: true }   # See docs/guides/routes.md.
       station.weather.example: station:80
     update: auto
     env:
@@ -48,6 +53,8 @@ stacks:
     compose: stacks/blog.yaml
     routes:
       blog.weather.example: web:80
+      # Only admin may open the installer, with a passkey. See docs/guides/login.md.
+      blog.weather.example/wp-admin/install.php: { to: web:80, login: [admin] }
     env:
       DATABASE_PASSWORD: !secret blog-db
       ADMIN_PASSWORD: !secret blog-admin
