@@ -92,6 +92,7 @@ nav:
   - Reference:
       - reference/estate-file.md
       - reference/compose.md
+      - reference/proxy-labels.md
       - reference/commands.md
       - reference/scripting.md
       - reference/metrics.md

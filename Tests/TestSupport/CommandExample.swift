@@ -51,7 +51,7 @@ package struct CommandExample: Sendable {
                 "console --add tried --guest",
                 "console --remove tried", "alerts silence kestrel --for 2m --reason tried", "alerts unsilence kestrel",
                 "update list --check --format json", "update hook", "host shell kestrel -- true",
-                "add LAB/tried.yaml --name tried --route tried.example=app:80 --set TAG=1 --passwords replace --estate-database --yes --format json",
+                "add LAB/tried.yaml --name tried --route blog.weather.example/tried=app:80 --login admin --set TAG=1 --passwords replace --estate-database --yes --format json",
             ]
         ),
         Self(

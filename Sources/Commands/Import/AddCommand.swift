@@ -17,6 +17,9 @@ struct AddCommand: AsyncParsableCommand {
             A route leads to the service that serves the pages, and its name goes into variables such as BASE_URL. If
             that service is unclear, the command asks or lists the candidates. A proxy that only adds HTTPS is left out.
 
+            Labels for Traefik and Caddy become routes, with their paths and options. A route whose middleware Trivet
+            cannot translate admits nobody until you list people in its `login`.
+
             It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as
             access to the Docker socket.
 
@@ -25,6 +28,7 @@ struct AddCommand: AsyncParsableCommand {
               trivet add ~/blog --estate-database --passwords replace
               trivet add gitea.yaml --route git.example.org --set TZ=UTC --yes
               trivet add ~/social --route social.example.org=web:3000
+              trivet add ~/blog --route example.org/blog --login admin
               trivet add ~/wiki/docker/compose.yaml --allow-path ~/wiki/config
               trivet add https://github.com/getumbrel/umbrel-apps/tree/master/gitea
             """
@@ -36,10 +40,12 @@ struct AddCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("route"),
         help: ArgumentHelp(
-            "Route this host name to the stack. Use NAME=SERVICE:PORT to choose the target.",
+            "Route this host name or NAME/PATH to the stack. Append =SERVICE:PORT to choose the target.",
             valueName: "name"
         )
     ) var routes: [String] = []
+    @Option(help: ArgumentHelp("Let only this person or group open the routes. Can be repeated.", valueName: "name"))
+    var login: [String] = []
     @Option(name: .customLong("set"), help: ArgumentHelp("Set a variable. Can be repeated.", valueName: "name=value"))
     var values: [String] = []
     @Option(
@@ -79,7 +85,11 @@ struct AddCommand: AsyncParsableCommand {
             values: values,
             allowedPaths: allowedPaths
         )
-        let choices = AdditionChoices(keepsPasswords: passwords.map { $0 == .keep }, usesEstateDatabase: estateDatabase)
+        let choices = AdditionChoices(
+            keepsPasswords: passwords.map { $0 == .keep },
+            usesEstateDatabase: estateDatabase,
+            login: login
+        )
         let added = try await adder.add(source, choices: choices, asking: Self.ask)
         let files = (added.layout.files.keys + added.layout.directories.keys.map { "\($0)/" }).sorted()
         let report = Report(

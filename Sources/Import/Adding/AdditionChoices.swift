@@ -1,4 +1,4 @@
-/// The options of `trivet add` that concern passwords and databases.
+/// The options of `trivet add` that concern passwords, databases and logins.
 package struct AdditionChoices: Sendable {
     package enum Origin: Sendable {
         case download
@@ -11,9 +11,12 @@ package struct AdditionChoices: Sendable {
     package var keepsPasswords: Bool?
     /// Whether the estate's database replaces a bundled one without a question.
     package var usesEstateDatabase: Bool
+    /// The people and groups from `--login`.
+    package var login: [String]
     package var origin = Origin.directory
 
-    package init(keepsPasswords: Bool? = nil, usesEstateDatabase: Bool = false) {
+    package init(keepsPasswords: Bool? = nil, usesEstateDatabase: Bool = false, login: [String] = []) {
+        self.login = login
         self.keepsPasswords = keepsPasswords
         self.usesEstateDatabase = usesEstateDatabase
     }

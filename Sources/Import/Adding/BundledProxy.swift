@@ -10,6 +10,8 @@ struct BundledProxy {
 
     /// The sites to which the proxy forwards requests.
     let upstreams: [ForeignRoute]
+    /// The routes that do the same as a proxy with several upstreams. It is empty if there is no exact translation.
+    let routes: [ForeignRoute]
     /// The reason why the edge cannot replace the proxy, or nil if it can.
     let reasonToKeep: String?
 
@@ -30,16 +32,46 @@ struct BundledProxy {
         let applications = others.filter { !$0.isSupporting }
         let isObvious = discovers && hasLabels || applications.count == 1 && service.programName == "caddy"
         let mayServeFiles = !discovers && found.isEmpty && Self.mayServeFiles(service, of: applications)
+        let translated: [ForeignRoute] = found.count > 1 ? Self.translate(configuration, among: others) : []
+        let isComplete = Set(translated.map(\.target)).isSuperset(of: found.map(\.target))
         upstreams = found
+        routes = translated
         if configuration.servesFiles || mayServeFiles {
             reasonToKeep = "it serves files or FastCGI"
         } else if configuration.restrictsAccess {
             reasonToKeep = "it restricts access"
-        } else if found.count > 1 {
-            reasonToKeep = "it forwards to several ports"
+        } else if found.count > 1, !isComplete {
+            reasonToKeep = "it forwards to several ports by rules that routes cannot express"
         } else {
             reasonToKeep = found.isEmpty && !isObvious ? "Trivet cannot tell where it forwards requests" : nil
         }
+    }
+
+    /// Whether a proxy that reads labels may restrict access by settings of its own, which no label shows.
+    ///
+    /// - Parameter settings: its command, variables, mount points and configuration files.
+    static func guardsAllSites(image: String, settings: String) -> Bool {
+        let program = Paths.name(of: image.bytes(before: "@")).bytes(before: ":")
+        guard discovering.contains(program) else { return false }
+        guard program == "traefik" else {
+            return settings.containsBytes("htpasswd") || ProxyConfiguration(settings).restrictsAccess
+        }
+        let lines: [String] = settings.lowercased().splitBytes(at: "\n").map { $0.bytes(before: "#") }
+        let words = Set(lines.joined(separator: " ").splitBytes(atAnyOf: " \t\r._-=:,[]{}\"'"))
+        let hasGuard = !words.isDisjoint(with: ["middlewares", "basic", "digest", "forward", "whitelist"])
+        return hasGuard && words.contains("entrypoints") || !words.isDisjoint(with: ["clientauth", "clientca"])
+    }
+
+    private static func translate(_ configuration: ProxyConfiguration, among services: [ServiceConversion])
+        -> [ForeignRoute]
+    {
+        var all = ProxySites.routes(in: configuration.text)
+        for index in all.indices where all[index].options.redirect == nil {
+            guard let site = sites(in: [all[index].target], among: services).first else { return [] }
+            all[index].service = site.service
+            all[index].port = site.port
+        }
+        return all
     }
 
     /// Returns the words of `caddy reverse-proxy --to …` and of HTTPS-PORTAL's `DOMAINS`.

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 
 /// Inserts entries into the text of an estate file, preserving its comments and formatting.
@@ -13,6 +14,24 @@ package enum EstateText {
         if database.owner.name != database.name { entry["user"] = .text(database.owner.name) }
         entry["password"] = .secret(named: database.owner.password.name)
         return adding(entry, at: ["database", "databases", database.name], to: text)
+    }
+
+    /// Returns the estate file with redirects under `edge.routes`, or nil if its layout does not allow the insertion.
+    package static func adding(redirects: [String: RouteOptions], to text: String) -> String? {
+        guard !redirects.isEmpty else { return text }
+        var text = text
+        if let edge = YAMLNode.read(text)?["edge"], edge.text == "acme" {
+            guard let start = TextPositions.index(of: edge.position, in: text) else { return nil }
+            let rest = String(text[start...])
+            guard rest.hasBytePrefix("acme") else { return nil }
+            text = String(text[..<start]) + "{ acme: {} }" + rest.trimmingBytePrefix("acme")
+        }
+        for (key, options) in redirects.sorted(by: { $0.key > $1.key }) {
+            let entry = YAMLValue.inline(options.entry(target: ""))
+            guard let extended = adding(entry, at: ["edge", "routes", key], to: text) else { return nil }
+            text = extended
+        }
+        return text
     }
 
     /// Returns the estate file with a value inserted at a key path, or nil if the key already exists or cannot be
@@ -64,7 +83,10 @@ package enum EstateText {
         stack["compose"] = spec.overrides.map { .texts([spec.compose] + $0) } ?? .text(spec.compose)
         stack["reads"] = spec.reads.map(YAMLValue.texts)
         stack["from"] = spec.from.map(YAMLValue.text)
-        for route in spec.routes { stack.set(["routes", route.hostName], to: .text("\(route.service):\(route.port)")) }
+        for route in spec.routes {
+            let entry = route.options.entry(target: "\(route.service):\(route.port)")
+            stack.set(["routes", route.key.description], to: entry)
+        }
         for variable in spec.environment.sorted(by: { $0.name < $1.name }) {
             switch variable.value {
             case .text(let text): stack.set(["env", variable.name], to: .text(text))

@@ -12,6 +12,7 @@ struct ProxyConfiguration {
     ]
     private static let encrypting: Set<String> = ["ssl_certificate", "sslcertificatefile", "tls"]
 
+    let text: String
     /// The arguments of the forwarding directives, among which are the upstreams' addresses.
     private(set) var upstreamWords: [String] = []
     private(set) var servesFiles = false
@@ -19,6 +20,7 @@ struct ProxyConfiguration {
     private(set) var hasCertificate = false
 
     init(_ text: String) {
+        self.text = text
         let start = String(decoding: text.utf8.prefix(100_000), as: UTF8.self)
         // ACME challenges and error pages are not files of the application.
         var isHousekeeping = false
@@ -40,5 +42,7 @@ struct ProxyConfiguration {
         if Self.serving.contains(directive) { servesFiles = true }
         if Self.encrypting.contains(directive) { hasCertificate = true }
         if words.prefix(3).contains(where: { Self.restricting.contains($0.lowercased()) }) { restrictsAccess = true }
+        let hasRefusalStatus = words.contains("401") || words.contains("403")
+        if hasRefusalStatus, ["return", "respond", "error"].contains(directive) { restrictsAccess = true }
     }
 }

@@ -24,5 +24,7 @@ extension ServiceConversion {
         ["nginx", "nginx-unprivileged", "caddy", "httpd", "haproxy", "swag"].contains(programName)
     }
 
+    var isMastodonStreaming: Bool { image.containsBytes("mastodon") && roleWords.contains("streaming") }
+
     var speaksFastCGI: Bool { image.containsBytes("fpm") && !image.containsBytes("nginx") }
 }

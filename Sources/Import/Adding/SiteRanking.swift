@@ -56,7 +56,7 @@ struct SiteRanking {
 
     /// Returns the ports of a service that may speak HTTP.
     static func possibleSites(of service: ServiceConversion) -> [ForeignRoute] {
-        guard !service.usedNetworks.contains("host"), !service.isJob else { return [] }
+        guard !service.usedNetworks.contains("host"), !service.isJob, !service.isMastodonStreaming else { return [] }
         var ports: [Int] = service.declaredTCPPorts.filter { !nonHTTPPorts.contains($0) }
         if service.speaksFastCGI { ports.removeAll { $0 == 9000 } }
         return ports.prefix(10).map { ForeignRoute(service: service.name, port: $0) }

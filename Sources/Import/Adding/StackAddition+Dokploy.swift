@@ -28,7 +28,16 @@ extension StackAddition {
         for site in all("domains") {
             let variable = String((site["host"]?.text ?? "").dropFirst(2).dropLast())
             guard let service = site["serviceName"]?.text else { continue }
-            let name = name(ForeignRoute(service: service, port: site["port"]?.text.flatMap(Names.port)))
+            var route = ForeignRoute(service: service, port: site["port"]?.text.flatMap(Names.port))
+            route.path = ForeignRoute.path(site["path"]?.text ?? "") ?? ""
+            if let host = template.known[variable]?.text {
+                let key = RouteKey(name: host, path: route.path)
+                if !spec.routes.contains(where: { $0.key == key }) {
+                    addRoute(route, at: key)
+                    continue
+                }
+            }
+            let name = name(route)
             if let name, template.known[variable] == nil {
                 template.known[variable] = VariableValue(text: name, isSecret: false)
             }

@@ -15,7 +15,9 @@ extension StackAddition {
         reportLocalDatabases(services)
         for service in services {
             decisions += service.unmountedDataWarnings.map { "In \(service.name), \($0)." }
-            if let route = service.routes.first { reportImageDefaults(of: service, at: origin(of: route.hostName)) }
+            if let route = service.routes.first {
+                reportImageDefaults(of: service, at: origin(of: route.hostName) + route.path)
+            }
         }
     }
 

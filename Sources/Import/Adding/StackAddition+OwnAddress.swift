@@ -37,10 +37,12 @@ extension StackAddition {
             if spec.routes.isEmpty, answers.routes.isEmpty, !hasAsked {
                 hasAsked = true
                 let answer = answers.ask(Question(text: "Host name of the application (Enter for none):"))
-                answers.routes = answer.splitBytes(atAnyOf: " ,")
+                answers.routes = answer.splitBytes(atAnyOf: " ,").compactMap { self.routeKey($0)?.description }
             }
-            guard let host = spec.routes.first?.hostName ?? answers.routes.first?.lowercased() else { return nil }
-            var value = kind.holdsURL && !followsScheme ? origin(of: host) : host
+            let given: RouteKey? = answers.routes.first.map { RouteKey($0) }
+            guard let key = spec.routes.first?.key ?? given else { return nil }
+            let host = key.name
+            var value = kind.holdsURL && !followsScheme ? origin(of: host) + key.path : host
             if variable == "SUBDOMAIN" { value = host.bytes(before: ".") }
             if Self.uses(variable, after: "}.", in: compose) { value = host.bytes(after: ".") ?? host }
             remarks.append("\(variable) is set to \(value)")
@@ -51,7 +53,7 @@ extension StackAddition {
     /// Replaces the example addresses in the stack's variables, and reports the addresses that remain doubtful.
     func setOwnAddress(in compose: String) {
         guard let first = spec.routes.first, let main = ownSite(first, among: convert().services) else { return }
-        let isOnlySite = spec.routes.allSatisfy { $0.service == first.service }
+        let isOnlySite = spec.routes.allSatisfy { $0.service == first.service || !$0.path.isEmpty }
         for (index, variable) in spec.environment.enumerated() where isOnlySite {
             guard case .text(let text) = variable.value, var value = ownAddress(for: variable.name, text, main),
                 !Self.uses(variable.name, after: ".", in: compose)
@@ -110,7 +112,7 @@ extension StackAddition {
         guard let address = WebAddress(text) else {
             // Leave an empty list of allowed hosts unchanged, because applications usually take it to allow all hosts.
             guard text.isEmpty, kind.isOwn, !kind.mayBeListenAddress, !kind.isList else { return nil }
-            return kind.holdsURL ? origin(of: host) : host
+            return kind.holdsURL ? origin(of: host) + site.route.path : host
         }
         let isGiven = answers.values.values.contains { WebAddress($0)?.host == address.host }
         guard !isGiven, !spec.routes.contains(where: { $0.hostName == address.host }) else { return nil }
@@ -120,7 +122,10 @@ extension StackAddition {
         } else {
             guard site.formerNames.contains(address.host) || kind.isOwn && address.isExample else { return nil }
         }
-        return (address.isURL ? origin(of: host) : host) + address.path
+        guard address.isURL else { return host + address.path }
+        let hasRoutePath = (address.path.lowercased() + "/").hasBytePrefix(site.route.path + "/")
+        let prefix: String = hasRoutePath ? "" : site.route.path
+        return origin(of: host) + prefix + address.path
     }
 
     private func isDoubtfulAddress(_ name: String, _ text: String, _ site: OwnSite) -> Bool {

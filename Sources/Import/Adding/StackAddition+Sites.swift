@@ -6,7 +6,7 @@ extension StackAddition {
     /// The usual places of a proxy's configuration in a mounted directory.
     private static let proxyFiles = [
         "Caddyfile", "nginx.conf", "default.conf", "app.conf", "conf.d/default.conf", "default.conf.template",
-        "haproxy.cfg",
+        "haproxy.cfg", "traefik.yml", "traefik.yaml", "traefik.toml",
     ]
 
     /// Leaves out the proxies that the edge replaces.
@@ -24,6 +24,7 @@ extension StackAddition {
                 upstreams += keepProxy(service, because: reason)
             } else {
                 upstreams += proxy.upstreams
+                declaredSites += proxy.routes
                 replaced.append(service)
             }
         }
@@ -54,7 +55,7 @@ extension StackAddition {
         return sites.isEmpty ? [ForeignRoute(service: proxy.name, port: 80)] : sites
     }
 
-    private func proxyConfiguration(of service: ServiceConversion) -> ProxyConfiguration {
+    func proxyConfiguration(of service: ServiceConversion) -> ProxyConfiguration {
         var texts = service.mountedConfigTexts
         for mount in service.mounts.prefix(10) {
             guard let directory = service.parts.directories[mount["source"]?.text ?? ""],
@@ -86,20 +87,9 @@ extension StackAddition {
         }
     }
 
-    /// Routes the sites that labels declare for another proxy. The first name from `--route` goes to the pages.
-    func routeDeclaredSites(_ declared: [ForeignRoute], among services: [ServiceConversion]) {
-        var sites = declared
-        if let hostName = answers.routes.first, Set(sites.map(\.target)).count > 1 {
-            let ranking = SiteRanking(sites, among: services, hostName: hostName.lowercased())
-            guard let chosen = chooseSite(ranking) else { return }
-            sites = [chosen] + ranking.sites.filter { $0 != chosen }
-        }
-        for site in sites { name(site) }
-    }
-
     /// Returns the site for the names from `--route`, and asks if it is unclear. Without an answer, the names are
     /// reported and get no route.
-    private func chooseSite(_ ranking: SiteRanking) -> ForeignRoute? {
+    func chooseSite(_ ranking: SiteRanking) -> ForeignRoute? {
         if let site = ranking.clearChoice { return site }
         let hostName = answers.routes.first ?? ""
         let targets = ranking.sites.map(\.target).unique.prefix(10).joined(separator: ", ")
@@ -127,10 +117,15 @@ extension StackAddition {
     /// Warns about every routed stack, because a Compose file does not show whether the application has an installer.
     func warnAboutInstaller() {
         let protected: [String] = (estate.edge.cloudflare?.protected ?? []).map(\.hostName)
-        guard let route = spec.routes.first(where: { !protected.contains($0.hostName) }) else { return }
+        let exposed = spec.routes.first { route in
+            let isGuarded = spec.routes.contains { $0.options.isGuarded && $0.key.covers(route.key) }
+            return !isGuarded && !protected.contains(route.hostName)
+        }
+        guard let route = exposed else { return }
+        let offer = canHaveLogin(route.hostName) ? ", or first give the route a `login`" : ""
         remarks.append(
             "if the application has a web installer, its first visitor becomes the administrator: "
-                + "open \(origin(of: route.hostName))/ right after `trivet apply`"
+                + "open \(origin(of: route.hostName))\(route.path)/ right after `trivet apply`\(offer)"
         )
     }
 }

@@ -13,7 +13,7 @@ package final class StackAddition {
     package struct Answers {
         /// The values from `--set`, keyed by variable name.
         var values: [String: String]
-        /// The values from `--route`, each `NAME` or `NAME=SERVICE:PORT`.
+        /// The values from `--route`, each `NAME[/PATH]` with an optional `=SERVICE:PORT`.
         var routes: [String]
         /// Prompts the operator. Returns an empty string if there is no input.
         var ask: (Question) -> String
@@ -47,6 +47,8 @@ package final class StackAddition {
     package internal(set) var decisions: [String] = []
     /// The database to declare in the estate file, if it replaces a service of the stack.
     package internal(set) var database: Database?
+    /// The redirects to declare under `edge.routes`, by route.
+    package internal(set) var redirects: [String: RouteOptions] = [:]
     /// The paths of the imported files that were parsed as Compose or env files.
     package private(set) var parsedFiles: Set<String> = []
     /// The stack's service and image names, which must not be mistaken for secrets.
@@ -60,6 +62,10 @@ package final class StackAddition {
     let source: FileSource
     var answers: Answers
     var replacements = PasswordReplacements()
+    /// The sites that labels or the configuration of a replaced proxy declare.
+    var declaredSites: [ForeignRoute] = []
+    /// The routes that were made from ``declaredSites``, and so have their guards already.
+    var translatedKeys: Set<RouteKey> = []
     /// The variables that were left empty, by the file and line that use them.
     var emptyVariables: [String: [String]] = [:]
     /// Collects errors and enforces size limits for template files such as `template.toml`.
@@ -92,9 +98,13 @@ package final class StackAddition {
             let isOfCatalogue = readUmbrel(root) || readDokploy() || readCoolify(root, text)
             if !isOfCatalogue { expectOwnAddress(in: text) }
             findValues()
+            readLabels(of: convert().services)
             let upstreams: [ForeignRoute] = isOfCatalogue ? [] : leaveOutProxies()
             if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services, upstreams: upstreams) }
+            guardOtherRoutes()
             if !isOfCatalogue { setOwnAddress(in: text) }
+            settleLogins()
+            addRedirects()
             warnAboutInstaller()
             declareVolumes(convert().services)
             adjust(convert().services)
@@ -109,13 +119,25 @@ package final class StackAddition {
     }
 
     /// Adapts only the routes, ports and deploy settings of a stack whose variables are already set.
-    package init(fitting spec: StackSpec, secrets: [String: Secret], to estate: Estate, from source: FileSource) {
+    ///
+    /// - Parameter isBehindGuard: whether a proxy outside the stack may restrict access to all labelled sites.
+    init(
+        fitting spec: StackSpec,
+        secrets: [String: Secret],
+        to estate: Estate,
+        from source: FileSource,
+        isBehindGuard: Bool
+    ) {
         self.spec = spec
         self.secrets = secrets
         self.estate = estate
         self.source = source
         answers = Answers()
+        readLabels(of: convert().services, isBehindGuard: isBehindGuard)
         findRoutes(convert().services)
+        guardOtherRoutes()
+        settleLogins()
+        addRedirects()
         let services = convert().services
         services.forEach(dropPorts)
         services.forEach(fitToExclusiveVolumes)

@@ -40,7 +40,7 @@ extension Adoption.Entry {
         let databaseBytes = plan.databases.compactMap { old.databases.sizes[$0] }.reduce(0, +)
         name = application.name
         origin = application.origin
-        routes = application.spec.routes.map(\.hostName)
+        routes = application.spec.routes.map(\.key.description)
         bytes = sizes.map(\.bytes).reduce(databaseBytes, +)
         outage = Self.outage(of: plan, on: old, files: sizes.map(\.files).reduce(0, +), databaseBytes: databaseBytes)
         moves = Self.moves(of: application, sizes: sizes, databaseBytes: databaseBytes)
@@ -67,7 +67,7 @@ extension Adoption.Entry {
             "\(folder.path) → volume \(folder.volume): \(ByteCount.text(size.bytes)) in \(size.files) files"
         }
         moves += application.plan.databases.map { "the database \($0): \(ByteCount.text(databaseBytes))" }
-        moves += application.spec.routes.map { "the route \($0.hostName)" }
+        moves += application.spec.routes.map { "the route \($0.key)" }
         moves += application.plan.images.keys.sorted().map { "the image \($0)" }
         moves += application.jobs.map { "a job, \($0.schedule)" }
         return moves

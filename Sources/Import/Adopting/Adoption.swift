@@ -71,9 +71,11 @@ package struct Adoption: Sendable {
             while !taken.insert(name).inserted { name += "-old" }
             return name
         }
-        let groups = Dictionary(grouping: OldService.all(of: old), by: \.group).sorted { $0.key < $1.key }
+        let running = OldService.all(of: old)
+        let isBehindGuard = running.contains { guardsAllSites($0, on: old) }
+        let groups = Dictionary(grouping: running, by: \.group).sorted { $0.key < $1.key }
         let containers = groups.map { group, services in
-            Application(claimName(group), services: services, of: old, in: estate)
+            Application(claimName(group), services: services, of: old, in: estate, isBehindGuard: isBehindGuard)
         }
         let sites = OldSite.all(of: old).filter(\.ports.isEmpty).compactMap { site -> Application? in
             guard let root = site.root else { return nil }
@@ -83,6 +85,15 @@ package struct Adoption: Sendable {
         var all = containers + sites
         for index in all.indices { all[index].compareTimeZones(of: old, and: estate) }
         return all
+    }
+
+    private static func guardsAllSites(_ proxy: OldService, on old: OldServer) -> Bool {
+        // The inventory does not include the files in a mounted directory.
+        if proxy.mounts.contains(where: { $0.target == "/etc/traefik" }) { return true }
+        var settings: [String] = proxy.environment.keys.sorted()
+        settings.append(proxy.keys["command"]?.block ?? "")
+        for mount in proxy.mounts { settings += [mount.target, old.files[mount.path] ?? ""] }
+        return BundledProxy.guardsAllSites(image: proxy.image, settings: settings.joined(separator: "\n"))
     }
 
     /// Returns an error message if two applications share files or a database. They cannot be migrated separately,
@@ -154,6 +165,7 @@ package struct Adoption: Sendable {
     /// - Parameter password: the name of the secret that holds the database password.
     private func estateText(with application: Application, password: String?) -> String? {
         var text = EstateText.adding(application.spec, to: estateText)
+        text = text.flatMap { EstateText.adding(redirects: application.redirects, to: $0) }
         if let login = application.logins.first, let password {
             var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
             database["password"] = .secret(named: password)

@@ -6,8 +6,9 @@ import FoundationEssentials
 /// Turns containers into a stack. Their own Compose files are used if they still match the running containers.
 /// Otherwise, a Compose file is generated.
 extension Application {
-    init(_ name: String, services: [OldService], of old: OldServer, in estate: Estate) {
+    init(_ name: String, services: [OldService], of old: OldServer, in estate: Estate, isBehindGuard: Bool) {
         self.init(name)
+        self.isBehindGuard = isBehindGuard
         origin = "the running containers of \(services.map(\.name).joined(separator: ", "))"
         logins = old.databases.logins(in: services.flatMap(\.environment.values))
         var document = YAMLValue.mapping([])
@@ -189,10 +190,17 @@ extension Application {
 
     /// Adapts the stack's routes, published ports and shared volumes in the same way as `trivet add`.
     mutating func fit(to estate: Estate) {
-        let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(filesByEstatePath))
+        let addition = StackAddition(
+            fitting: spec,
+            secrets: secrets,
+            to: estate,
+            from: FileSource(filesByEstatePath),
+            isBehindGuard: isBehindGuard
+        )
         spec = addition.spec
         secrets = addition.secrets
         for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }
-        plan.decisions += addition.remarks
+        redirects = addition.redirects
+        plan.decisions += addition.remarks + addition.decisions
     }
 }

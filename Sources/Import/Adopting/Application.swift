@@ -25,6 +25,10 @@ struct Application {
     var files: [String: String] = [:]
     var secrets: [String: Secret] = [:]
     var logins: [OldDatabases.Login] = []
+    /// The redirects to declare under `edge.routes`, by route.
+    var redirects: [String: RouteOptions] = [:]
+    /// Whether a proxy on the old server may restrict access to all labelled sites.
+    var isBehindGuard = false
     var jobs: [CronJob] = []
     /// Describes the containers, Compose files or site that the stack was created from, for the report.
     var origin = ""

@@ -68,9 +68,20 @@ package struct AddedStack {
                 next: "put `stacks:` on a line of its own in that file"
             )
         }
-        estateText = try addingDatabase(to: text)
+        estateText = try addingDatabase(to: addingRedirects(addition.redirects, to: text))
         let result = try check(known.merging(secrets) { old, _ in old }, source)
         grants = grants(in: result)
+    }
+
+    private func addingRedirects(_ redirects: [String: RouteOptions], to text: String) throws -> String {
+        guard let extended = EstateText.adding(redirects: redirects, to: text) else {
+            throw Failure(
+                .invalid,
+                "cannot find where to insert the redirects in \(workspace.file)",
+                next: "put `edge:` on a line of its own in that file, with its keys below it"
+            )
+        }
+        return extended
     }
 
     private func addingDatabase(to text: String) throws -> String {
