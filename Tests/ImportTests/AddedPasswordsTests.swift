@@ -70,6 +70,25 @@ import Testing
         #expect(try Added(Self.blog, values: ["ADMIN_PASSWORD": "mine"])["web", "ADMIN_PASSWORD"] == "mine")
     }
 
+    @Test(arguments: ["blog", "root"], ["secret", "${DB_ROOT_PASSWORD:-secret}"])
+    func `differ for root and the user, unless the application is root`(user: String, root: String) throws {
+        let services = """
+              db: { image: mariadb, environment: { MYSQL_ROOT_PASSWORD: "\(root)", MYSQL_USER: blog, MYSQL_PASSWORD: secret } }
+              web: { image: a, environment: { DB_USER: \(user), DB_PASSWORD: secret } }
+            """
+        let added = try Added(services)
+        let password = added["web", "DB_PASSWORD"]
+        let isShared = added["db", "MYSQL_ROOT_PASSWORD"] == password
+        #expect(added["db", "MYSQL_PASSWORD"] == password)
+        #expect(added["db", "MYSQL_ROOT_PASSWORD"].count == 32)
+        #expect(isShared == (user == "root"))
+    }
+
+    @Test func `come with a warning about bare carriage returns`() throws {
+        let added = try Added("  web: { image: a, env_file: .env }", [".env": "A=1\rB=2\r"])
+        #expect(added.decisions.contains(".env has a carriage return"))
+    }
+
     @Test func `are replaced in arguments and mounted files`() throws {
         let added = try Added(
             "  cache: { image: redis, command: [redis, --requirepass, redis], volumes: ['./a.conf:/a'] }",

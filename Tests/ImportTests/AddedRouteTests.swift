@@ -125,6 +125,11 @@ import Testing
         #expect(added.result["links"]?["environment"]?[name]?.text == value)
     }
 
+    @Test(arguments: ["example.org", "${DOMAIN}"]) func `goes into Ghost's address with a scheme`(url: String) throws {
+        let added = try add("blog: { image: ghost, environment: { url: '\(url)' } }")
+        #expect(added.result["blog"]?["environment"]?["url"]?.text == "https://a.tern.example")
+    }
+
     @Test func `leaves given addresses alone, and names doubtful ones`() throws {
         let added = try add(
             "a: { image: a, expose: [80], environment: { URL: $URL, ALLOWED_HOSTS: 'localhost,a' } }",

@@ -33,6 +33,7 @@ enum Passwords {
     }
 
     static func isOfVendor(_ variable: String) -> Bool { has(variable, anyOf: vendors) }
+    static func isOfRoot(_ variable: String) -> Bool { has(variable, anyOf: ["ROOT"]) }
     static func isOfStorage(_ variable: String) -> Bool { has(variable, anyOf: storage) }
     static func isOfDatabase(_ variable: String) -> Bool { has(variable, anyOf: databases) }
 

@@ -11,12 +11,23 @@ extension StackAddition {
     private static let imagesWithLogin: Set<String> = ["umami", "bookstack", "kanboard", "redmine", "guacamole"]
 
     func reportOmissions(_ services: [ServiceConversion]) {
+        reportInvisibleCharacters()
         reportCommentedKeys(services)
         reportLocalDatabases(services)
         for service in services {
             decisions += service.unmountedDataWarnings.map { "In \(service.name), \($0)." }
             if let route = service.routes.first {
                 reportImageDefaults(of: service, at: origin(of: route.hostName) + route.path)
+            }
+        }
+    }
+
+    private func reportInvisibleCharacters() {
+        let compose = composeTexts
+        for path in parsedFiles.sorted() where written[path] == nil {
+            guard let text = try? source.text(path), !compose.contains(text) else { continue }
+            for character in EnvironmentFile.invisibleCharacters(in: text) {
+                decisions.append("\(Paths.name(of: path)) has \(character). Check the values that come from that line.")
             }
         }
     }

@@ -114,6 +114,9 @@ extension StackAddition {
             guard text.isEmpty, kind.isOwn, !kind.mayBeListenAddress, !kind.isList else { return nil }
             return kind.holdsURL ? origin(of: host) + site.route.path : host
         }
+        // Ghost requires a scheme. Other images, such as SWAG, expect a bare name in `URL`.
+        let lacksScheme = name == "url" && site.words.contains("GHOST") && !address.isURL
+        if lacksScheme, address.host == host { return origin(of: host) + address.path }
         let isGiven = answers.values.values.contains { WebAddress($0)?.host == address.host }
         guard !isGiven, !spec.routes.contains(where: { $0.hostName == address.host }) else { return nil }
         if address.isLocal {
@@ -122,7 +125,7 @@ extension StackAddition {
         } else {
             guard site.formerNames.contains(address.host) || kind.isOwn && address.isExample else { return nil }
         }
-        guard address.isURL else { return host + address.path }
+        guard address.isURL || lacksScheme else { return host + address.path }
         let hasRoutePath = (address.path.lowercased() + "/").hasBytePrefix(site.route.path + "/")
         let prefix: String = hasRoutePath ? "" : site.route.path
         return origin(of: host) + prefix + address.path

@@ -53,8 +53,11 @@ extension StackAddition {
         let given = credentials.filter { answers.values[$0.name] != nil }
         for credential in given { replacements.add(credential, as: credential.name) }
         // Keys come before passwords, because a key is long enough for both if they share a value.
-        let ordered: [Credential] =
-            credentials.filter { form(of: $0) == .key } + credentials.filter { !form(of: $0).isStrict }
+        var ordered: [Credential] = credentials.filter { form(of: $0) == .key }
+        // A shared secret is not named after root, because root may get its own.
+        let passwords: [Credential] = credentials.filter { !form(of: $0).isStrict }
+        ordered += passwords.filter { !Passwords.isOfRoot($0.name) }
+        ordered += passwords
         for credential in ordered + credentials where replacements.variables[credential] == nil {
             let own = form(of: credential)
             var shared: String?

@@ -212,6 +212,7 @@ package final class StackAddition {
         supplyVariables()
         dropObstructingVolumes(convert())
         replacePublishedPasswords()
+        separateRootPassword()
     }
 
     /// Adds `NAME=${NAME}` lines to `.env` for services that use `env_file`. The values stay in the estate file, where
