@@ -89,6 +89,19 @@ struct ConsoleSessionsTests {
         )
     }
 
+    @Test func `a device that logs in too often waits, and others do not`() async throws {
+        let (phone, laptop) = (Authenticator(), Authenticator())
+        for device in [phone, laptop] { _ = try await join(device) }
+        func logIn(_ device: Authenticator) async -> String {
+            await words { _ = try await sessions.enter(device.answer(sessions.challenge())) }
+        }
+        for _ in 0..<ConsoleSessions.loginLimit { #expect(await logIn(phone) == "in") }
+        #expect(await logIn(phone).contains("too often"))
+        #expect(await logIn(laptop) == "in")
+        clock.pass(300)
+        #expect(await logIn(phone) == "in")
+    }
+
     @Test func `a guest joins once, logs in and out, and never counts as a user of the console`() async throws {
         let phone = Authenticator()
         let link = await sessions.link(for: "bob", .guest)

@@ -106,6 +106,14 @@ struct GateServerTests {
         }
     }
 
+    @Test func `a visitor over plain HTTP begins the login over HTTPS`() async throws {
+        try await withBrowser { browser, _ in
+            let start = try await browser.check(["X-Forwarded-Proto": "http"]).field("Location")
+            #expect(start.hasBytePrefix("https://photos.example/.trivet/login?to="))
+            #expect(try await browser.send(start).cookie.hasBytePrefix(GateVisit.stateCookie))
+        }
+    }
+
     @Test func `only a navigation is sent to the login, and outside a form's redirects`() async throws {
         try await withBrowser { browser, _ in
             for change in [["Trivet-Method": "POST"], ["Sec-Fetch-Mode": "cors"], ["Sec-Fetch-Dest": "iframe"]] {

@@ -52,6 +52,7 @@ import Testing
     private static let site = "caddy=a.test\ncaddy.reverse_proxy={{upstreams}}\n"
 
     static let translations: [(String, String)] = [
+        ("R.r.rule=Host(`a.test`)\nR.r.entrypoints=lan,webSecure", "a.test: web:80"),
         (
             "R.r.rule=Host(`a.test`, `b.test`) && (Path(`/x`) || PathPrefix(`/x/`))",
             "a.test/x: web:80; b.test/x: web:80"
@@ -100,6 +101,7 @@ import Testing
         "R.a.rule=Host(`a.test`)\nR.b.rule=Method(`POST`)\nR.b.middlewares=m", "traefik.frontend.auth.basic=a",
         "\(site)caddy.import=a", "\(site)caddy.handle=/x*\ncaddy.handle.respond=403", "caddy=a.test\ncaddy.import=a",
         "caddy=\ncaddy.reverse_proxy={{upstreams}}\ncaddy.forward_auth=a",
+        "R.r.rule=Host(`a.test`)\nR.r.entrypoints=lan", "traefik.frontend.entryPoints=vpn",
     ]
 
     @Test(arguments: unknown, ["b.test", "b.test=web:80"])

@@ -104,11 +104,40 @@ struct RouteRulesTests {
         #expect(outdated.following(own).withoutPrivatePorts == own)
     }
 
+    @Test func `deploying a stack guards the routes of other stacks that inherit its login`() {
+        let services = ["a.example": "shop_web", Self.admin: "site_web", "b.example": "site_web"]
+        let step = Self.step(services, logins: Array(services.keys), stack: "shop")
+        var unguarded = Self.stored
+        unguarded.rules.routes[Self.admin] = RouteOptions()
+        let during = step.goal.beforeDeployment(over: unguarded)
+        #expect(Self.login(during) == ["ann"])
+        #expect(Self.login(during, of: "b.example") == nil)
+        #expect(Self.actions(step, Self.state(during)).isEmpty)
+    }
+
+    @Test(arguments: ["a.example", "a.example/admin", "b.example"])
+    func `a Caddy that lacks a guard finds no tasks that could serve the guarded path`(route: String) {
+        let table = Self.table([route], Self.stored)
+        func findsTasks(_ rules: EdgeRules) -> Bool {
+            EdgeNames.route(ofRecord: String(EdgeNames.record(of: route, rules: rules).dropLast()), in: table) != nil
+        }
+        let isUnrelated = route == "b.example"
+        #expect(findsTasks(table.rules))
+        #expect(findsTasks(EdgeRules()) == isUnrelated)
+    }
+
+    @Test(arguments: ["127.0.1.1", "::1", "::ffff:127.0.0.1", "fe80::1%2"])
+    func `a target's name must not resolve to a local address`(address: String) {
+        let outside = "10.0.0.9        STREAM nas.lan\n2001:db8::9     DGRAM  \n"
+        #expect(TargetChecks.localAddress(in: outside) == nil)
+        #expect(TargetChecks.localAddress(in: "\(outside)\(address) RAW\n") != nil)
+    }
+
     @Test func `each route has its own SRV name`() {
         let routes = ["*.a.example", "a.example", Self.admin, "a.example/api"]
         let table = Self.table(routes, StoredRules())
         for route in routes {
-            let name = String(EdgeNames.record(of: route).dropLast())
+            let name = String(EdgeNames.record(of: route, rules: table.rules).dropLast())
             #expect(EdgeNames.route(ofRecord: name, in: table)?.host == route)
         }
     }

@@ -1,4 +1,5 @@
 import AgentAPI
+import Escaping
 import FoundationEssentials
 import Planning
 import Systems
@@ -16,6 +17,8 @@ struct ConsoleSessions: Sendable {
     let people: SharedState<ConsoleUsers>
     var now: @Sendable () -> Int = { Int(Date().timeIntervalSince1970) }
 
+    /// The most unexpired challenges that one device may use, which limits the list that agents replicate.
+    static let loginLimit = 30
     private static let month = 30 * 86400
 
     /// Creates an invitation token that registers one device. It expires after fifteen minutes.
@@ -87,8 +90,19 @@ struct ConsoleSessions: Sendable {
                 words: "this passkey is not registered; get an invitation link with `trivet console --add NAME`"
             )
         }
-        let isFirst = await people.change { $0.answered.updateValue(end, forKey: words[1]) == nil }
-        guard isFirst else { throw Refusal(words: "this login challenge was already used: reload the page") }
+        let time = now()
+        let nonce = words[1]
+        let prefix = "login.\(answer.device)."
+        let problem: String? = await people.change { users -> String? in
+            guard users.answered[nonce] == nil else { return "this login challenge was already used: reload the page" }
+            let recent = users.answered.filter { $0.value > time && $0.key.hasBytePrefix(prefix) }
+            guard recent.count < Self.loginLimit else { return "this device logged in too often: wait five minutes" }
+            // The first record stops a replay, also on older agents. The second counts the device's logins.
+            users.answered[nonce] = end
+            users.answered[prefix + nonce] = end
+            return nil
+        }
+        if let problem { throw Refusal(words: problem) }
     }
 
     private func join(_ answer: PasskeyResponse, _ challenge: String) async throws(Refusal) {

@@ -50,8 +50,13 @@ struct GateServer: Sendable {
 
     private func requireLogin(_ visit: GateVisit) -> Response {
         let path: String = visit.header("Trivet-Method") == "GET" ? (visit.checkedPath ?? "/") : "/"
-        if visit.isNavigation, !visit.isSameOrigin { return begin(visit, returningTo: path) }
-        let start = "https://\(visit.site.authority)/.trivet/login" + Escape.query([("to", path)])
+        // Browsers reject the state cookie over plain HTTP, which the tunnel and private networks allow.
+        let isPlainHTTP = visit.header("X-Forwarded-Proto") == "http"
+        let authority = isPlainHTTP ? visit.site.name : visit.site.authority
+        let start = "https://\(authority)/.trivet/login" + Escape.query([("to", path)])
+        if visit.isNavigation, !visit.isSameOrigin {
+            return isPlainHTTP ? Self.redirect(to: start, cookie: nil) : begin(visit, returningTo: path)
+        }
         let link = GatePage.link("Log in", to: start)
         let page = GatePage(title: "Log in", message: "This site requires a login.", action: link)
         var response = Self.show(page, .unauthorized, visit)

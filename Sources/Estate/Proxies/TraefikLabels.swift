@@ -8,6 +8,10 @@ struct TraefikLabels {
         "rule", "rulesyntax", "entrypoints", "middlewares", "service", "priority", "tls", "observability",
     ]
 
+    private static let publicEntryPoints: Set<String> = [
+        "web", "http", "insecure", "websecure", "web-secure", "web-secured", "https", "secure", "public", "external",
+    ]
+
     private let service: String
     private let labels: Settings
     private let middlewares: [String: Settings]
@@ -87,6 +91,7 @@ struct TraefikLabels {
         let backend: Settings = backends[name ?? ""] ?? [:]
         let port: String? = backend["loadbalancer.server.port"] ?? anyPort
         var base = ForeignRoute(service: service, port: port.flatMap(Names.port))
+        Self.checkEntryPoints(router["entrypoints"], of: &base)
         base.setScheme(backend["loadbalancer.server.scheme"] ?? "")
         for key in backend.keys.sorted() where !key.hasByteSuffix("server.port") && !key.hasByteSuffix("server.scheme")
         {
@@ -105,6 +110,13 @@ struct TraefikLabels {
             routes[index].close(for: "the router's service `\(name)`")
         }
         return routes
+    }
+
+    /// Closes a route that has no entry point with a customary public name. Others may listen on a LAN or VPN only.
+    private static func checkEntryPoints(_ list: String?, of route: inout ForeignRoute) {
+        let used = names(list)
+        guard let first = used.first, publicEntryPoints.isDisjoint(with: used) else { return }
+        route.close(for: "the entry point `\(first)`, which may be private")
     }
 
     private func applyMiddlewares(_ names: [String], to route: inout ForeignRoute) {
@@ -137,6 +149,7 @@ struct TraefikLabels {
             let settings: Settings = defaults.merging(segments[segment] ?? [:]) { _, own in own }
             let port: String? = labels["\(segment).port"] ?? anyPort
             var base = ForeignRoute(service: service, port: port.flatMap(Names.port))
+            Self.checkEntryPoints(settings["entrypoints"], of: &base)
             base.setScheme(labels["\(segment).protocol"] ?? labels["traefik.protocol"] ?? "")
             var routes: [ForeignRoute] = [base]
             if let rule = settings["rule"] { routes = TraefikRule.routes(of: rule, from: base) }

@@ -1,5 +1,12 @@
 import Escaping
 
+extension RouteOptions.OutsideTarget {
+    /// Whether an IP address is a loopback, link-local, unspecified or multicast address.
+    package static func isLocal(address: String) -> Bool {
+        TargetAddress(address.containsBytes(":") ? "[\(address)]" : address)?.isLocal ?? false
+    }
+}
+
 /// The target of a redirect or of a route to an outside server, written as `[scheme://]host[:port][/path]`.
 struct TargetAddress {
     let scheme: String?

@@ -7,6 +7,9 @@ extension CaddyConfiguration {
     static func accessChecks(_ site: ServedRoute) -> [Route] {
         var steps: [Route] = site.nameHasGuard ? [dotSegments] : []
         if let ranges = site.options.allow {
+            // Other hosts forward these requests from their own addresses, which the list may include. Caddy responds
+            // to a real challenge before it tries any route.
+            steps.append(Route(handle: [failure(403)], match: [Match(path: [challengePaths])]))
             steps += refusing(by: [failure(403)], except: ranges, probesFrom: [loopback])
             steps.append(Route(handle: [privateCaching]))
         }

@@ -31,9 +31,8 @@ extension CaddyConfiguration {
             return steps(proxy, methods: nil)
         }
         let resolver: JSONValue = ["addresses": list(["udp/127.0.0.1:\(resolverPort)"])]
-        let record = EdgeNames.record(of: site.key.description)
         proxy.fields["dynamic_upstreams"] = [
-            "name": .string(record), "refresh": "200ms", "resolver": resolver, "source": "srv",
+            "name": .string(site.record), "refresh": "200ms", "resolver": resolver, "source": "srv",
         ]
         // If the DNS lookup fails, dial a closed port so that Caddy retries the lookup. A stale task address might
         // belong to another service by now.

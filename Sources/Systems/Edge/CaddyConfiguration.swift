@@ -111,11 +111,13 @@ package enum CaddyConfiguration {
 
     static var unknownName: Route { Route(handle: [failure(404)]) }
 
+    static let challengePaths = "/.well-known/acme-challenge/*"
+
     /// The route that forwards ACME HTTP challenges to the host that obtains certificates.
     private static func challenges(_ certificates: EdgeCertificates) -> [Route] {
         guard case .host(let address) = certificates.source else { return [] }
         let handler = Handler("reverse_proxy", ["upstreams": upstream("\(address):80")])
-        return [Route(handle: [handler], match: [.init(path: ["/.well-known/acme-challenge/*"])], terminal: true)]
+        return [Route(handle: [handler], match: [.init(path: [challengePaths])], terminal: true)]
     }
 
     /// The route for job heartbeats and Prometheus queries from containers. They are sent to the service address, an

@@ -6,7 +6,7 @@ struct RulesGoal: Sendable {
     var rules: EdgeRules
     /// The Swarm service behind each route of the estate's stacks.
     var services: [String: String]
-    /// The single stack that is being deployed. The rules of other routes are then left as they are.
+    /// The single stack that is being deployed. Other routes then only gain the guards that they inherit from it.
     var stack: String?
 
     /// Returns the rules for the time after a successful deployment.
@@ -27,8 +27,29 @@ struct RulesGoal: Sendable {
         if stack == nil {
             next.rules.groups = rules.groups
             next.rules.page = rules.page
+        } else {
+            addInheritedGuards(to: &next)
         }
         return next
+    }
+
+    private func addInheritedGuards(to next: inout StoredRules) {
+        let own: [String] = rules.routes.keys.filter { isSelected(services[$0]) }
+        for (route, wanted) in rules.routes where wanted.isGuarded && !isSelected(services[route]) {
+            // A redirect or an outside target that is not stored is not served either.
+            guard wanted.needsService || next.rules.routes[route] != nil else { continue }
+            var options = next.rules.options(of: route)
+            for parent in own where RouteKey(parent).covers(RouteKey(route)) {
+                let above = rules.options(of: parent)
+                if above.allow != nil, above.allow == wanted.allow { options.allow = wanted.allow }
+                guard above.login != nil, above.login == wanted.login else { continue }
+                options.login = wanted.login
+                options.openPaths = wanted.openPaths
+            }
+            guard options.isGuarded else { continue }
+            if next.rules.routes[route] == nil { next.services[route] = services[route] }
+            next.rules.routes[route] = options
+        }
     }
 
     /// Returns the rules for the time of the deployment. They have the new guards and still have the old ones.

@@ -9,6 +9,8 @@ struct ServedRoute {
     /// The route that responds. It is a shorter one if this route has a guard, but no service.
     var responder: RouteKey
     var isLogged: Bool
+    /// The SRV name of the route's tasks.
+    var record = ""
     var isPaused = false
     var nameHasGuard = false
     var nameHasLogin = false
@@ -42,6 +44,7 @@ struct ServedRoute {
                 responder: responder,
                 isLogged: isLogged
             )
+            route.record = EdgeNames.record(of: key.description, rules: rules)
             route.isPaused = options.needsService && paused.contains(key)
             route.nameHasGuard = guarded.contains { key.matches(name: $0.name) || $0.matches(name: key.name) }
             route.nameHasLogin = withLogin.contains { key.matches(name: $0.name) || $0.matches(name: key.name) }

@@ -75,6 +75,8 @@ package struct RouteRulesStep: ClusterStep {
 
     package func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         guard let manager = state.manager else { throw Self.noManager }
+        let old = try state.stored.get().content.rules
+        try await TargetChecks.run(for: action.content.rules, replacing: old, on: work.hosts)
         let name = "\(StoredRules.configPrefix)\(action.number)"
         let text = StatusCoding.encoder().text(action.content)
         let create = Command(
