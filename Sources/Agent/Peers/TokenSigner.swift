@@ -1,4 +1,5 @@
 import Crypto
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -20,7 +21,7 @@ struct TokenSigner: Sendable {
 
     /// Returns the token's fields, or nil if its signature is invalid.
     func read(_ kind: String, _ sealed: String) -> [String]? {
-        let words = sealed.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+        let words = sealed.splitBytes(at: ".", keepingEmpty: true)
         let text = words.dropLast().joined(separator: ".")
         guard let code = words.last.flatMap(Self.bytes),
             HMAC<SHA256>.isValidAuthenticationCode(code, authenticating: Data("\(kind) \(text)".utf8), using: secret)
@@ -30,8 +31,17 @@ struct TokenSigner: Sendable {
 
     private var secret: SymmetricKey { SymmetricKey(data: Data(key.reveal().utf8)) }
 
+    private static func value(ofHexDigit byte: UInt8) -> UInt8? {
+        switch byte {
+        case UInt8(ascii: "0")...UInt8(ascii: "9"): return byte - UInt8(ascii: "0")
+        case UInt8(ascii: "a")...UInt8(ascii: "f"): return byte - UInt8(ascii: "a") + 10
+        case UInt8(ascii: "A")...UInt8(ascii: "F"): return byte - UInt8(ascii: "A") + 10
+        default: return nil
+        }
+    }
+
     private static func bytes(_ hex: String) -> Data? {
-        let digits = hex.utf8.compactMap { UInt8(String(Unicode.Scalar($0)), radix: 16) }
+        let digits: [UInt8] = hex.utf8.compactMap { Self.value(ofHexDigit: $0) }
         guard digits.count == hex.utf8.count, digits.count == 64 else { return nil }
         return Data(stride(from: 0, to: 64, by: 2).map { digits[$0] << 4 | digits[$0 + 1] })
     }

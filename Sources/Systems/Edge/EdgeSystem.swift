@@ -17,11 +17,14 @@ package enum EdgeSystem: System {
     static let authorityRoot = "/etc/trivet/acme-root.pem"
     private static let settings = "/etc/trivet/caddy.json"
     private static let dropIn = "/etc/systemd/system/caddy.service.d/trivet.conf"
+    /// The unit does not watch this file, because tuning is not worth a restart, which closes visitors' connections.
+    private static let tuningDropIn = "/etc/systemd/system/caddy.service.d/20-trivet-tuning.conf"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         [
             .file(File(settings, SealedText(empty))),
             .file(File(dropIn, SealedText(unit))),
+            .file(File(tuningDropIn, SealedText(tuning))),
             .packages(Packages("edge", ["caddy"], held: held)),
         ] + acmeResources(in: design) + certificate(on: host, in: design) + [
             .unit(Unit("caddy.service", watches: [settings, dropIn]))
@@ -46,6 +49,13 @@ package enum EdgeSystem: System {
     /// The configuration for Caddy's first start. Later starts resume the configuration that the agent loaded last.
     private static let empty = """
         { "admin": { "listen": "unix/\(HostPaths.caddySocket)" } }
+
+        """
+
+    /// Trades memory for fewer garbage collections. See docs/internals/request-log.md.
+    private static let tuning = """
+        [Service]
+        Environment=GOGC=300
 
         """
 
