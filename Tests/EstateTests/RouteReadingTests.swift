@@ -131,6 +131,16 @@ import Testing
         expectFault(check("Ü.example/X/: wbe:80"), "wbe", line: 3)
     }
 
+    @Test func `a stack cannot take the host name of Grafana`() {
+        let result = check(ingress: "internal: [a.example]", console: "monitoring: { grafana: a.example }")
+        expectFault(result, "already a route of `monitoring.grafana`", line: 3)
+    }
+
+    @Test func `a suggested wildcard route can be pasted into the estate file`() throws {
+        let estate = try valid(check(RouteOptions().line(key: "*.b.example", target: "web:80")))
+        #expect(estate.routeNames.contains("*.b.example"))
+    }
+
     @Test func `invalid options and combinations are rejected`() {
         let cases: [String: String] = [
             "login: null": "no value", "allow: null": "no value", "login: true": "expected a list",

@@ -40,6 +40,20 @@ import Testing
         #expect(rewritten.contains("error.html"))
     }
 
+    @Test func `a wildcard with a login becomes a private name in the lab`() throws {
+        let text = """
+            estate: a
+            hosts: { kestrel: local }
+            console: { name: console.b.example }
+            edge:
+              acme: { email: ops@b.example, dns: { hetzner: !secret dns } }
+              routes: { "*.b.example": { to: "192.0.2.9:80", login: [admin] }, c.example: "192.0.2.9:80" }
+            """
+        let result = EstateReader.read(try EstateRewrite.rewrite(text, for: Self.lab(["kestrel"])), file: "")
+        #expect(result.faults.isEmpty)
+        #expect(result.value?.edge.internalNames == ["*.b.example", "console.b.example"])
+    }
+
     @Test func `rewriting twice changes nothing more`() throws {
         let lab = try Self.lab(["kestrel"])
         let once = try EstateRewrite.rewrite("estate: a\nhosts: { kestrel: { ssh: local } }\n", for: lab)

@@ -61,7 +61,7 @@ extension ServiceConversion {
             return route.options.line(key: (route.hostName ?? "NAME") + route.path, target: "\(name):\(port)")
         }.unique
         let cautions: [String] = missing.compactMap(\.caution).unique.map {
-            "\($0), and a route without `login` is open to everyone"
+            "\($0), so `login: []` admits nobody until you list people (without `login`, the route is open to everyone)"
         }
         let place =
             nginx.isEmpty ? mapping["deploy"]?.mappingValue("labels") ?? mapping["labels"] : mapping["environment"]

@@ -1,3 +1,5 @@
+import Escaping
+
 extension RouteOptions {
     /// Returns a route's value for the estate file, with the options that another proxy's settings can produce.
     ///
@@ -32,7 +34,8 @@ extension RouteOptions {
     /// Returns the route as one line for a message.
     package func line(key: String, target: String) -> String {
         let value = entry(target: target)
-        return "\(key): \(value.text ?? value.flow)"
+        let written: String = RouteKey(key).isWildcard ? Quote.yaml(key) : key
+        return "\(written): \(value.text ?? value.flow)"
     }
 
     /// Adds the guards of another route that matches the same requests. Conflicting guards admit nobody.

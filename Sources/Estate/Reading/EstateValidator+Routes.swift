@@ -49,10 +49,10 @@ extension EstateValidator {
                 "remove one, or give it another name or path"
             )
         }
+        if let name = estate.monitoring?.grafana { owners[RouteKey(name: name)] = "monitoring.grafana" }
         for stack in root["stacks"]?.entries ?? [] {
             for entry in stack.value.mappingValue("routes")?.entries ?? [] { claim(entry, for: stack.key) }
         }
-        if let name = estate.monitoring?.grafana { owners[RouteKey(name: name)] = "monitoring.grafana" }
         for entry in edgeEntries {
             claim(entry, for: "edge")
             guard entry.routeKey.name == estate.consoleName else { continue }

@@ -74,7 +74,8 @@ extension StackAddition {
         let hasLogin = setting("PROXY_AUTH_ADD") != "false"
         let caution =
             hasLogin
-            ? "Umbrel protects this application with its own login, but a Trivet route is open to everyone" : nil
+            ? "Umbrel protects this application with its own login, but a route without `login` is open to everyone"
+            : nil
         guard let target else { return }
         name(ForeignRoute(service: target.key, port: Names.port(setting("APP_PORT")), caution: caution))
     }

@@ -25,7 +25,7 @@ package enum EstateRewrite {
         guard let hosts = blocks.firstIndex(where: { $0.key == "hosts" }) else {
             throw Failure(.invalid, "\(EstateSource.fileName) defines no hosts", next: "trivet check")
         }
-        if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, of: root) {
+        if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, of: root, text: text) {
             blocks[place].replace(with: edge)
         }
         for index in blocks.indices where disabledKeys.contains(blocks[index].key) { blocks[index].commentOut() }
@@ -70,14 +70,17 @@ package enum EstateRewrite {
 
     /// Generates an `edge:` section that uses the lab's ACME server, so that a lab never contacts Cloudflare or a
     /// public certificate authority. Returns nil if the estate uses neither.
-    private static func edge(_ lab: Lab, of root: YAMLNode) -> [String]? {
+    private static func edge(_ lab: Lab, of root: YAMLNode, text: String) -> [String]? {
         guard let written = root["edge"],
             written["cloudflare"] != nil || written["acme"] != nil || written.text == "acme"
         else {
             return nil
         }
         let email = written["acme"]?["email"]?.text ?? "operator@\(lab.name).example"
-        let internalNames: [String] = written["internal"]?.items.compactMap(\.text) ?? []
+        var internalNames: [String] = written["internal"]?.items.compactMap(\.text) ?? []
+        for name in namesUnderWildcardLogins(in: text) where !internalNames.contains(name) {
+            internalNames.append(name)
+        }
         let names = internalNames.map { $0.hasBytePrefix("*") ? Quote.yaml($0) : $0 }
         let stacks: [YAMLNode] = (root["stacks"]?.entries ?? []).map(\.value)
         let allRoutes: [YAMLNode.Entry] = (stacks + [written]).flatMap { $0["routes"]?.entries ?? [] }
@@ -91,6 +94,17 @@ package enum EstateRewrite {
             for route in routes { lines.append("    \(Quote.yaml(route.key)): \(route.value.flowText)") }
         }
         return lines
+    }
+
+    /// Returns the wildcards that have a login, and the names that they match. A login needs HTTPS, and in a lab only
+    /// the estate's own authority can sign a wildcard.
+    private static func namesUnderWildcardLogins(in text: String) -> [String] {
+        guard let estate = EstateReader.draft(of: text) else { return [] }
+        let rules = estate.edgeRules
+        let wildcards: [RouteKey] = estate.routeKeys.filter { (key: RouteKey) -> Bool in
+            key.isWildcard && rules.options(of: key.description).login != nil
+        }
+        return estate.routeNames.filter { name in wildcards.contains { $0.matches(name: name) } }
     }
 
     /// The lines of one top-level YAML key. `key` is nil for the lines before the first key.
