@@ -136,7 +136,9 @@ package enum HostFile {
             guard count > 0 else { throw systemFailure("writing \(path)") }
             written += count
         }
-        guard fchown(descriptor, ids.user, ids.group) == 0, fchmod(descriptor, permissions) == 0 else {
+        // The sandbox of unprivileged units denies `fchown`, even if it would change nothing.
+        let keepsOwner: Bool = ids.user == uid_t.max && ids.group == gid_t.max
+        guard keepsOwner || fchown(descriptor, ids.user, ids.group) == 0, fchmod(descriptor, permissions) == 0 else {
             throw systemFailure("setting owner and mode of \(path)")
         }
         guard fsync(descriptor) == 0 else { throw systemFailure("writing \(path) to the disk") }
