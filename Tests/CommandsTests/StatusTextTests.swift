@@ -40,6 +40,20 @@ import Testing
         #expect(StatusText.render(Self.estate { _ in }, closed: [note]).contains("write `edge: acme`"))
     }
 
+    @Test func `redirects and outside targets are listed with their destinations`() {
+        var redirect = RouteOptions()
+        redirect.redirect = RouteOptions.Redirect(target: "c.example")
+        var outside = RouteOptions()
+        outside.outside = RouteOptions.OutsideTarget(host: "2001:db8::9", port: 81)
+        var table = RoutingTable()
+        table.rules.routes = ["a.example": redirect, "b.example": outside, "c.example": RouteOptions()]
+        var status = Self.estate { _ in }
+        status.edgeRoutes = EdgeRouteStatus.all(in: table)
+        #expect(status.allRouteNames == ["a.example", "b.example"])
+        #expect(StatusText.render(status).contains("redirect to c.example"))
+        #expect(StatusText.render(status).contains("http://[2001:db8::9]:81"))
+    }
+
     @Test func `a problem that a container wrote reaches the terminal as text`() {
         let status = Self.estate { $0.problem = "a\u{1b}]52;c;x\u{7}" }
         #expect(!Terminal.sanitized(StatusText.render(status)).contains("\u{1b}]"))

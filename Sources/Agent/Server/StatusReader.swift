@@ -129,12 +129,14 @@ struct StatusReader: Sendable {
         let result = await services
         let members = hosts.compactMap { host in host.database.map { (host.name, $0) } }
         let routers = hosts.compactMap { host in host.router.map { (host.name, $0) } }
+        let table: RoutingTable? = await keeper.current()
         return EstateStatus(
             estate: settings.estate,
             at: Date(),
             hosts: hosts.sorted { $0.name < $1.name },
             services: (try? result.get()) ?? [],
             routes: await routes,
+            edgeRoutes: table.map { EdgeRouteStatus.all(in: $0) } ?? [],
             storage: await storage,
             database: await database.status(
                 Dictionary(members) { first, _ in first },

@@ -94,8 +94,8 @@ private struct EstateSource: ConsoleSource {
         let lab = LabStore().around(workspace.directory).flatMap { $0.system.kind == .prepared ? $0.network : nil }
         try await snapshots { snapshot in
             var snapshot = snapshot
-            for route in snapshot.status.routes {
-                snapshot.sites[route.host] = lab?.site(route.host) ?? RouteReport.site(route.host, in: edge)
+            for route in snapshot.status.allRouteNames {
+                snapshot.sites[route] = lab?.site(route) ?? RouteReport.site(route, in: edge)
             }
             return await hear(snapshot)
         }

@@ -64,6 +64,7 @@ enum StatusText {
         if !status.routes.isEmpty {
             parts += ["", Listing.table(status.routes)]
         }
+        if let routes = status.edgeRoutes { parts += ["", Listing.table(routes)] }
         return parts.joined(separator: "\n")
     }
 
@@ -131,6 +132,11 @@ extension ServiceStatus {
         // Swarm reports `completed` for the rest of the service's life, so that state is not worth showing.
         return update == .completed ? "" : update?.name ?? ""
     }
+}
+
+extension EdgeRouteStatus: Listable {
+    static let columns = ["ROUTE", "TARGET"]
+    var cells: [String] { [host, destination] }
 }
 
 extension RouteStatus: Listable {

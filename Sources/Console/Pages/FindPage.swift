@@ -47,7 +47,7 @@ struct FindPage: Page {
                 Hit(name: $0.name, kind: "container on \($0.host)", link: "/services/\($0.id)")
             }
             + (snapshot.volumes?.volumes ?? []).map { Hit(name: $0.name, kind: "volume", link: DataPage.path) }
-            + snapshot.status.routes.map { Hit(name: $0.host, kind: "route", link: RoutesPage.path) } + actions
+            + snapshot.status.allRouteNames.map { Hit(name: $0, kind: "route", link: RoutesPage.path) } + actions
     }
 
     private static let keys: HTML = """

@@ -39,15 +39,20 @@ struct RoutesPage: Page {
     var needs: ConsoleDetails.Selection? { ConsoleDetails.Selection([.edges]) }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
-        guard !snapshot.status.routes.isEmpty else {
+        guard !snapshot.status.allRouteNames.isEmpty else {
             return """
                 <h1>Routes</h1>
                 <p>No stack has a route yet. Add <code>routes: { weather.example: web:80 }</code> to a stack, then run <code>trivet apply</code>.</p>
                 """
         }
-        let rows = snapshot.status.routes.map { route -> HTML in
+        var rows: [HTML] = snapshot.status.routes.map { route -> HTML in
             let validity = certificate(of: RouteKey(route.host).name, snapshot, now)
             return Self.row(route, snapshot, "<td>\(PageText.service(route.service))</td><td>\(validity)</td>")
+        }
+        for route in snapshot.status.edgeRoutes ?? [] {
+            let site = Self.link(route.host, snapshot)
+            let validity = certificate(of: RouteKey(route.host).name, snapshot, now)
+            rows.append("<tr><td>\(site)</td><td>\(route.destination)</td><td>\(validity)</td><td></td></tr>")
         }
         return """
             <h1>Routes</h1>

@@ -61,7 +61,7 @@ struct StatusPage: Page {
             <div class="\(look)">
             <h1><em>\(verdict.well ? "✓" : "✕")</em> \(first)\(others).<span>\(PageText.sentence(second))</span></h1>
             <p>\(verdict.well || next.isEmpty ? "" : "\(PageText.command(next))<br>" as HTML)\
-            \(PageText.count(running, "container"))<br>\(PageText.count(snapshot.status.routes.count, "route"))</p></div>
+            \(PageText.count(running, "container"))<br>\(PageText.count(snapshot.status.allRouteNames.count, "route"))</p></div>
             """
     }
 
@@ -122,11 +122,16 @@ struct StatusPage: Page {
     }
 
     private func routes(_ snapshot: Snapshot) -> HTML {
-        let routes = snapshot.status.routes
-        guard !routes.isEmpty else { return "" }
+        var rows: [HTML] = snapshot.status.routes.map { RoutesPage.row($0, snapshot) }
+        for route in snapshot.status.edgeRoutes ?? [] {
+            let kind: String = route.isRedirect ? "redirect" : "outside"
+            rows.append("<tr><td>\(RoutesPage.link(route.host, snapshot))</td><td class=\"soft\">\(kind)</td></tr>")
+        }
+        guard !rows.isEmpty else { return "" }
+        let shown: [HTML] = Array(rows.prefix(6))
         return """
-            <section><div class="head"><h2>Routes</h2><a href="/routes">all \(routes.count)</a></div>
-            <table><tbody>\(routes.prefix(6).map { RoutesPage.row($0, snapshot) })</tbody></table></section>
+            <section><div class="head"><h2>Routes</h2><a href="/routes">all \(rows.count)</a></div>
+            <table><tbody>\(shown)</tbody></table></section>
             """
     }
 

@@ -9,6 +9,8 @@ package struct EstateStatus: Sendable, Equatable, Codable {
     package var hosts: [HostStatus]
     package var services: [ServiceStatus]
     package var routes: [RouteStatus]
+    /// The redirects and outside targets. They are absent if there are none, or if the agent is too old.
+    package var edgeRoutes: [EdgeRouteStatus]?
     /// The status of volume storage, or nil if no agent reports any.
     package var storage: StorageStatus?
     /// The status of the database cluster, or nil if the estate has none.
@@ -23,6 +25,7 @@ package struct EstateStatus: Sendable, Equatable, Codable {
         hosts: [HostStatus],
         services: [ServiceStatus],
         routes: [RouteStatus],
+        edgeRoutes: [EdgeRouteStatus] = [],
         storage: StorageStatus? = nil,
         database: DatabaseStatus? = nil,
         servicesProblem: String? = nil
@@ -35,6 +38,7 @@ package struct EstateStatus: Sendable, Equatable, Codable {
             for index in services.indices { self.services[index].images = images[services[index].name] }
         }
         self.routes = routes
+        self.edgeRoutes = edgeRoutes.isEmpty ? nil : edgeRoutes
         self.storage = storage
         self.database = database
         isPartial =
@@ -51,6 +55,12 @@ package struct EstateStatus: Sendable, Equatable, Codable {
 }
 
 extension EstateStatus {
+    /// The routes to services, followed by the redirects and outside targets.
+    package var allRouteNames: [String] {
+        let others: [String] = edgeRoutes?.map(\.host) ?? []
+        return routes.map(\.host) + others
+    }
+
     /// Picks the most complete of several hosts' status reports, because a host that is cut off from the others reports
     /// only part of the estate.
     package static func best(of views: [EstateStatus]) -> EstateStatus? {
