@@ -23,7 +23,7 @@ extension EndToEnd.Operating {
         #expect(ended.status == 143)
     }
 
-    private static func browser(_ words: [String], environment: [String: String] = [:]) async throws {
+    static func browser(_ words: [String], environment: [String: String] = [:]) async throws {
         let result = try await Shell.run(
             Command("\(UnderTest.project)/scripts/helpers/browser", words, environment: environment, timeout: 600)
         )

@@ -15,6 +15,7 @@ import Testing
 enum EndToEnd {
     @Suite struct Serving {}
     @Suite struct FromOutside {}
+    @Suite struct Routing {}
     @Suite("a stranger in a container") struct Stranger {}
     @Suite struct WrongFiles {}
     @Suite struct Access {}
