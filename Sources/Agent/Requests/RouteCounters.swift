@@ -33,7 +33,7 @@ struct RouteCounters: Codable {
             }
         }
         page.family("trivet_route_seconds", "histogram", "Duration of requests, without WebSockets.")
-        for route in routes { all[route]?.writeHistogram(of: route, to: &page) }
+        for route in routes { all[route, default: RouteCounters()].writeHistogram(of: route, to: &page) }
     }
 
     private func writeHistogram(of route: String, to page: inout MetricsPage) {
