@@ -215,5 +215,7 @@ import Testing
             let hasWarning = notes.contains { $0.text.contains("without the guard") }
             #expect(hasWarning == warns, "\(routes)")
         }
+        let notes = check("a.example: { to: web:80, allow: [10.0.0.0/8] }, b.example: web:80").notes
+        #expect(notes.contains { $0.text.contains("`allow: any`") })
     }
 }

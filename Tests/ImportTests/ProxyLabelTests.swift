@@ -48,6 +48,16 @@ import Testing
         return lines.sorted().joined(separator: "; ").replacing("\"", with: "")
     }
 
+    @Test(arguments: [("web:80", true), ("{ to: web:80, login: [] }", false)])
+    func `labels cause a warning until a route of any name has their guard`(target: String, warns: Bool) {
+        let stack = "stacks: { app: { compose: app.yaml, routes: { b.test: \(target) } } }\n"
+        let source = FileSource(["app.yaml": "services:\n" + Self.service(Self.router)])
+        let text: String = threeHosts + Self.withConsole + stack
+        let notes = EstateCheck.check(estateText: text, file: "trivet.yaml", files: source, secretNames: nil).notes
+        let hasWarning = notes.contains { $0.text.contains("for another reverse proxy") }
+        #expect(hasWarning == warns)
+    }
+
     private static let router = "R.r.rule=Host(`a.test`)\nR.r.middlewares=m@docker\n"
     private static let site = "caddy=a.test\ncaddy.reverse_proxy={{upstreams}}\n"
 

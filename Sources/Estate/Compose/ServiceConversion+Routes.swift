@@ -50,10 +50,16 @@ extension ServiceConversion {
     }
 
     func noteForeignRoutes(_ mapping: MappingCursor) {
-        let missing = foreignRoutes.filter { route in
+        let declared = foreignRoutes
+        let declaredNames = Set(declared.compactMap(\.hostName))
+        let renamed = routes.filter { !declaredNames.contains($0.hostName) }
+        let missing = declared.filter { route in
             guard route.options.redirect == nil else { return false }
             guard let hostName = route.hostName else { return routes.isEmpty }
-            return !stack.spec.routes.contains { $0.hostName == hostName }
+            let isRenamed = renamed.contains {
+                $0.path == route.path && ($0.options.isGuarded || !route.options.isGuarded)
+            }
+            return !isRenamed && !stack.spec.routes.contains { $0.hostName == hostName }
         }
         guard !missing.isEmpty else { return }
         let lines: [String] = missing.map { route -> String in

@@ -124,8 +124,9 @@ extension EstateValidator {
                 return route.bypasses(candidate, guardsSamePath: rules.options(of: counterpart.description).isGuarded)
             }
             guard !isIntended, let other else { continue }
+            let waiver = rules.options(of: other.key.description).login == nil ? "allow: any" : "login: off"
             places[route.key]?.warn(
-                "`\(route.key)` reaches `\(route.service)` without the guard of `\(other.key)`: guard it too, or set `login: off` if it is meant to be open"
+                "`\(route.key)` reaches `\(route.service)` without the guard of `\(other.key)`: guard it too, or set `\(waiver)` if it is meant to be open"
             )
         }
     }

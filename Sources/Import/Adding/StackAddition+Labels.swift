@@ -94,6 +94,11 @@ extension StackAddition {
                 // Without a counterpart, the route may reach the guarded pages under other paths.
                 let keepsOwnPath = counterpart != nil && route.key.covers(own)
                 addRoute(site, at: keepsOwnPath ? own : route.key)
+                if !keepsOwnPath, !own.covers(route.key) {
+                    remarks.append(
+                        "\(route.key): the guard of \(site.path) covers this whole route, which may reach the same pages"
+                    )
+                }
             }
         }
     }
