@@ -17,6 +17,15 @@ struct CaddyTests {
         .init(host: "forum.example", stack: "forum", service: "forum_app", metrics: "/numbers", upstreams: []),
     ])
 
+    @Test func `a certificate leaves with the last route that it serves`() {
+        func certificates(_ groups: [String]...) -> EdgeCertificates {
+            let pairs = groups.map { EdgeCertificates.Pair(names: $0, chain: "chain", key: Secret("key"), until: 1) }
+            return EdgeCertificates(pairs: pairs, source: .here, led: Set(groups.joined()))
+        }
+        let before = certificates(["*.a.test", "x.a.test"], ["b.test"])
+        #expect(before.limited(to: ["*.a.test", "c.test"]) == certificates(["*.a.test"]))
+    }
+
     /// The folder's file holds what must come out; `RECORD=1` rewrites it.
     @Test(arguments: [("routes", table), ("empty", RoutingTable())])
     func `Caddy is given what the golden file says`(name: String, table: RoutingTable) throws {

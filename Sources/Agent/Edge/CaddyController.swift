@@ -69,7 +69,7 @@ struct CaddyController: Service {
     /// changes need no reload, since Caddy looks tasks up through DNS.
     func feed(_ memory: inout Memory) async throws {
         guard let table = await keeper.current()?.withoutPrivatePorts else { return }
-        let known = certificates.certificates
+        let known = certificates.certificates?.limited(to: wayIn.names(with: table).union(wayIn.internalNames))
         guard !wayIn.isSecure || known != nil else { return }
         let forwarded = Self.forwardedStacks()
         let isSame = memory.table == table && memory.certificates == known && memory.forwardedStacks == forwarded

@@ -127,4 +127,13 @@ package struct EdgeCertificates: Sendable, Equatable {
     }
 
     package var names: Set<String> { Set(pairs.flatMap(\.names)) }
+
+    /// Returns only the certificates of these names, so that a route and its certificate leave Caddy in one reload.
+    package func limited(to served: Set<String>) -> EdgeCertificates {
+        var limited = self
+        for index in pairs.indices { limited.pairs[index].names.removeAll { !served.contains($0) } }
+        limited.pairs.removeAll(where: \.names.isEmpty)
+        limited.led = led?.intersection(served)
+        return limited
+    }
 }
