@@ -5,19 +5,22 @@ import Systems
 struct MetricChart {
     private let graph: MetricGraph
     private let series: [MetricSeries]
+    /// The label that names a series in the legend, in place of its whole selector.
+    private let nameLabel: String?
     /// The ends of the value axis, which includes the threshold.
     private let bottom: Double
     private let top: Double
 
-    init(_ graph: MetricGraph) {
+    init(_ graph: MetricGraph, nameLabel: String? = nil) {
         self.graph = graph
+        self.nameLabel = nameLabel
         series = graph.result?.series ?? []
         var numbers: [Double] = series.flatMap(\.numbers)
         if let condition = graph.condition { numbers.append(condition.threshold) }
         let lowest: Double = numbers.min() ?? 0
         let highest: Double = numbers.max() ?? 0
         let margin: Double = lowest == highest ? 1 : 0
-        bottom = lowest - margin
+        bottom = lowest == 0 ? 0 : lowest - margin
         top = highest + margin
     }
 
@@ -89,7 +92,8 @@ struct MetricChart {
         if let lowest = one.numbers.min(), let highest = one.numbers.max(), lowest < highest {
             range = " (\(MetricSeries.text(lowest)) to \(MetricSeries.text(highest)))"
         }
-        let name = String(decoding: one.selector.utf8.prefix(300), as: UTF8.self)
+        let fullName: String = nameLabel.flatMap { one.labels[$0] } ?? one.selector
+        let name = String(decoding: fullName.utf8.prefix(300), as: UTF8.self)
         return "<li><i class=\"s\(index)\"></i><code>\(name)</code> \(value)\(range)</li>"
     }
 

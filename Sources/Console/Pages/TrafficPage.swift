@@ -28,7 +28,10 @@ struct TrafficPage: Page {
         let failed = "sum by (route) (rate(trivet_route_requests_total{\(selector),class=\"5xx\"}[\(window)s]))"
         let buckets = "sum by (route, le) (rate(trivet_route_seconds_bucket{\(selector)}[\(window)s]))"
         // A route without requests has no error rate and no response time, so the inner conditions leave it out.
-        return ["60 * \(all)", "100 * \(failed) / (\(all) > 0)", "1000 * (histogram_quantile(0.95, \(buckets)) >= 0)"]
+        let exact = [
+            "60 * \(all)", "100 * \(failed) / (\(all) > 0)", "1000 * (histogram_quantile(0.95, \(buckets)) >= 0)",
+        ]
+        return exact.map { "round(\($0), 0.01)" }
     }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
@@ -41,10 +44,10 @@ struct TrafficPage: Page {
         }
         return """
             \(list)
-            <section><h2>Traffic</h2><form class="act query" action="\(Self.path)">\
+            <h2>Traffic</h2><form class="act query" action="\(Self.path)">\
             <select name="route" aria-label="Route"><option value="">All routes</option>\(routeOptions)</select>\
             <select name="since" aria-label="Period">\(periodOptions)</select>\
-            <button class="button">Plot</button></form></section>
+            <button class="button">Plot</button></form>
             \(charts)
             """
     }
@@ -57,7 +60,7 @@ struct TrafficPage: Page {
             }
             if let problem = result.problem(marking: query) { return Self.unavailable(problem) }
             let idle: HTML = "<p class=\"soft\">No requests were counted in this period.</p>"
-            let chart: HTML = result.series.isEmpty ? idle : MetricChart(graph).html
+            let chart: HTML = result.series.isEmpty ? idle : MetricChart(graph, nameLabel: "route").html
             sections.append("<section><h2>\(heading)</h2>\(chart)</section>")
         }
         return "<div class=\"graphs\">\(sections)</div>"

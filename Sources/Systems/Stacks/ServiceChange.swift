@@ -173,7 +173,7 @@ package enum ServiceChange: Sendable, Equatable {
             "\(name) is running until the next apply; remove `paused` from its stack to keep it running"
         case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) is running again"
         case .scale(let count):
-            "\(name) has \(count) tasks until the next apply; set `deploy.replicas` in its Compose file to keep them"
+            "\(name) has \(count) \(count == 1 ? "task" : "tasks") until the next apply; set `deploy.replicas` in its Compose file to keep that number"
         case .move(let host): "\(name) runs on \(host), and moves to another host if that one fails"
         }
     }
