@@ -111,6 +111,9 @@ struct `Debian's Caddy with the edge's configuration` {
         let edge = try Edge(IngressSettings(hasTunnel: true), hasApplication: false)
         let server = try ManualWebServer(name, listeningAt: "\(edge.address):18082")
         defer { server.stop() }
+        // This request waits until the server listens. Through Caddy, curl would print an error page before its retry.
+        let neighbour = try await edge.get("wiki.example", at: "application", from: "127.0.0.9", headers: Self.forged)
+        #expect(neighbour == "from 127.0.0.9||410")
         for visitor in ["203.0.113.9", "2001:db8::9", "192.168.1.9"] {
             let headers = Self.forged + ["X-Forwarded-For: 10.0.0.2, \(visitor)", "X-Forwarded-Proto: https"]
             for way in ["edge", "moving"] {
@@ -120,8 +123,6 @@ struct `Debian's Caddy with the edge's configuration` {
             let direct = try await edge.get("wiki.example", at: "edge", from: "127.0.0.9", headers: headers)
             #expect(direct == "from 127.0.0.9||410")
         }
-        let neighbour = try await edge.get("wiki.example", at: "application", from: "127.0.0.9", headers: Self.forged)
-        #expect(neighbour == "from 127.0.0.9||410")
     }
 
     @Test func `serves an old server only the public names of the stacks that have moved`() async throws {

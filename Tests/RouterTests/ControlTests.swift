@@ -47,7 +47,7 @@ import Testing
     @Test func `asked to look around, it asks all members at once`() async throws {
         let members = try await RouterStage.members(["a", "b"])
         var settings = RouterStage.settings(members, host: "a")
-        settings.watch.every = 60
+        settings.watch.every = 3600
         let stage = try RouterStage(settings)
         try await stage.run {
             _ = try await stage.eventually { members.allSatisfy { $0.questions == 1 } ? true : nil }

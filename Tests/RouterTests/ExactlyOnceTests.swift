@@ -184,7 +184,7 @@ import Testing
         lacksTable: Bool = false,
         refusingCommit: Bool = false,
         refusingClose: Bool = false,
-        queue: Double = 10,
+        queue: Double = RouterStage.timeoutSeconds,
         quickCommit: Double = 3600,
         _ body: (RouterStage.Client, FakeMember, FakeMember) async throws -> Void
     ) async throws {

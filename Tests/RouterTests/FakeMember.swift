@@ -18,6 +18,7 @@ final class FakeMember: Sendable {
     }
 
     let name: String
+    let address: String
     let port: Int
     private let log: FakeLog
 
@@ -45,6 +46,8 @@ final class FakeMember: Sendable {
         answer: @escaping @Sendable (String) -> Answer
     ) async throws {
         self.name = name
+        let address = Self.ownAddress()
+        self.address = address
         let log = FakeLog()
         let channel = try await ServerBootstrap(group: group)
             .childChannelInitializer { channel in
@@ -55,14 +58,17 @@ final class FakeMember: Sendable {
                     )
                 }
             }
-            .bind(host: "127.0.0.1", port: 0).get()
+            .bind(host: address, port: 0).get()
         log.channels.withLock { $0.append(channel) }
         port = channel.localAddress?.port ?? 0
         self.log = log
     }
 
     /// Returns when all its connections are closed, so that nothing asked after it is answered.
-    func die() async { for channel in log.channels.withLock({ $0 }) { try? await channel.close() } }
+    func die() async {
+        log.isDead.withLock { $0 = true }
+        for channel in log.channels.withLock({ $0 }) { try? await channel.close() }
+    }
 
     /// Lets the user `u` in only with this password from now on.
     func demand(password: String) { log.password.withLock { $0 = password } }
@@ -72,6 +78,14 @@ final class FakeMember: Sendable {
 
     /// Connections that are open, the router's own among them.
     var connections: Int { log.channels.withLock { $0.count { $0.isActive } } - 1 }
+
+    private static let created = Atomic(0)
+
+    /// A router keeps dialling a dead member. On a shared address, another test's server could inherit the port.
+    private static func ownAddress() -> String {
+        let number: Int = created.wrappingAdd(1, ordering: .relaxed).newValue
+        return "127.0.\(2 + number / 254).\(1 + number % 254)"
+    }
 }
 
 final class FakeLog: Sendable {
@@ -79,8 +93,11 @@ final class FakeLog: Sendable {
     let password = Mutex<String?>(nil)
     let channels = Mutex<[any Channel]>([])
     let channelsByStatement = Mutex<[String: any Channel]>([:])
+    /// Ends the connections that another event loop accepts while the listener closes.
+    let isDead = Mutex(false)
 
     func die() {
+        isDead.withLock { $0 = true }
         for channel in channels.withLock({ $0 }) { channel.close(promise: nil) }
     }
 }
@@ -112,6 +129,7 @@ private final class FakeMemberHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if log.isDead.withLock({ $0 }) { return context.close(promise: nil) }
         var bytes = unwrapInboundIn(data)
         pending.writeBuffer(&bytes)
         while var payload = Packet.take(from: &pending)?.payload {

@@ -14,10 +14,12 @@ struct RouterStage {
         let place: RouterSettings.Member
         let fleet: ClusterMembership
         func ask(_ text: String) async throws -> [[String?]] {
-            try await connection.ask(text, within: .seconds(10))
+            try await connection.ask(text, within: .seconds(RouterStage.timeoutSeconds))
         }
     }
 
+    /// Timeouts run on event loops, but the health checks that a request waits for queue behind all other tests.
+    static let timeoutSeconds: Double = 300
     static let group = MultiThreadedEventLoopGroup.singleton
     static let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
@@ -67,13 +69,14 @@ struct RouterStage {
         var settings = RouterSettings(
             host: host,
             listen: [.network(address: ownAddress(), port: 3306)],
-            members: members.map { .init(name: $0.name, address: "127.0.0.1", port: $0.port) },
+            members: members.map { .init(name: $0.name, address: $0.address, port: $0.port) },
             watch: .init(user: "w", password: "p"),
             users: [.init(name: "u", password: "p")]
         )
         settings.watch.every = 0.05
-        // A member is lost when it dies, not when this machine is busy.
-        settings.watch.deadline = 60
+        settings.limits.queue = timeoutSeconds
+        // A busy machine must not make a member count as lost, or as lagging after a quarter of this deadline.
+        settings.watch.deadline = 4 * timeoutSeconds
         (settings.deadlines.connect, settings.deadlines.hung) = (60, 60)
         return settings
     }
@@ -104,7 +107,7 @@ struct RouterStage {
             user: user,
             password: password,
             tls: nil,
-            deadline: .seconds(10),
+            deadline: .seconds(Self.timeoutSeconds),
             on: Self.group
         )
     }
