@@ -42,7 +42,10 @@ package enum BaseSystem: System {
     }
 
     private static func hostNames(of estate: Estate) -> String {
-        var lines = estate.hosts.map { "\($0.address) \($0.name).\(estate.name).internal" }
+        // Caddy looks up a task's host for every request. The second name saves it two DNS queries to the agent.
+        var lines = estate.hosts.map {
+            "\($0.address) \($0.name).\(estate.name).internal \(EdgeNames.name(of: $0.address))"
+        }
         if let registry = estate.registry, let address = RegistrySystem.address(in: estate) {
             lines.append("\(address) \(registry.name)")
         }

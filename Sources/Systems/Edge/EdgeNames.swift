@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 
-/// The DNS names that Caddy uses to look up a route's tasks from the agent. No other resolver knows them.
+/// The DNS names that Caddy uses to look up a route's tasks from the agent. `/etc/hosts` repeats the hosts' names.
 enum EdgeNames {
     private static let routes = ".route.trivet"
     private static let hosts = ".host.trivet"
