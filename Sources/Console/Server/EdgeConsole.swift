@@ -53,9 +53,15 @@ package enum EdgeConsole {
             configuration: .init(address: .unixDomainSocket(path: socket)),
             logger: logger
         )
+        try await serve(application, console: console)
+    }
+
+    private static func serve(_ application: some ApplicationProtocol, console: ConsoleServer?) async throws {
+        let executor = EventLoopExecutor(application.eventLoopGroup.next())
+        defer { withExtendedLifetime(executor) {} }
         try await withThrowingTaskGroup(of: Void.self) { group in
             if let console { group.addTask { await console.work() } }
-            group.addTask { try await application.runService() }
+            group.addTask(executorPreference: executor) { try await application.runService() }
             // Only the server task ever finishes, when it receives a signal.
             try await group.next()
             group.cancelAll()
