@@ -75,7 +75,7 @@ struct RequestLogTests {
         #expect(scratch.text("archive/1700000000004.tsv") == "\n1700000000004\t200\t4000\t5\t0\ta.example\n")
     }
 
-    @Test func `maintenance is no error, and WebSockets have no response time`() throws {
+    @Test func `error counts exclude maintenance pages, and response times exclude WebSockets`() throws {
         let state = try record([
             line(1, status: 500), line(2, status: 503, flags: #"1\n"#), line(30, status: 0),
             line(900, status: 0, flags: #"\nwebsocket"#),

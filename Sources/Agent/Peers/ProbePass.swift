@@ -5,7 +5,7 @@ import Systems
 
 /// A pass that lets Trivet's own probes through the logins of one host name for a minute.
 ///
-/// Without it, a probe would judge the login's response instead of the application's.
+/// A probe without a pass would get the login's 401, and never reach the application that it should check.
 struct ProbePass: Sendable {
     let name: String
     let seal: TokenSigner

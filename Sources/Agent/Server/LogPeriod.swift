@@ -12,7 +12,7 @@ struct LogPeriod: Sendable {
     private let options: Docker.LogOptions
     private let open: @Sendable (Docker.LogOptions) async throws -> Docker.Logs
 
-    /// Returns nil if there is no start time, or if the log is followed. A follower has already read the history.
+    /// Returns nil unless the options set `since` without `follow`. Callers read older lines before they follow a log.
     init?(_ options: Docker.LogOptions, open: @escaping @Sendable (Docker.LogOptions) async throws -> Docker.Logs) {
         guard !options.follow, let since = options.since, let start = LogTime(asked: since, now: Date()) else {
             return nil

@@ -10,7 +10,7 @@ struct BundledProxy {
 
     /// The sites to which the proxy forwards requests.
     let upstreams: [ForeignRoute]
-    /// The routes that do the same as a proxy with several upstreams. It is empty if there is no exact translation.
+    /// The routes that replace a proxy with several upstreams, or none if its rules cannot be translated exactly.
     let routes: [ForeignRoute]
     /// The reason why the edge cannot replace the proxy, or nil if it can.
     let reasonToKeep: String?

@@ -15,7 +15,7 @@ package struct MaintenanceClient: Workflow {
         try await explainingOldAgents { try await agents.get(MaintenanceAPI.notices) }
     }
 
-    /// Shows the message on these routes, or ends their maintenance if there is no message.
+    /// Turns on the maintenance page of these routes with the given message. A nil message turns it off.
     package func set(_ message: String?, on names: [String]) async throws {
         let request = MaintenanceRequest(routes: names.map(Self.route), message: message, who: dialogue.operatorName)
         let count = try workspace.draft().hosts.count
