@@ -4,15 +4,21 @@ import FoundationEssentials
 package import Planning
 
 extension Stack: HostResource {
-    package func observe() async throws -> Observed {
-        async let followed = published(services.filter(\.isFollowed))
-        async let ofLogins = loginWarnings()
-        var observed = Observed(services: try await deployed())
-        var found = await followed
+    /// The client that all stacks share. Each new client asks for Docker's version, for which Docker starts processes.
+    static let docker = Docker.Client()
+
+    package func observe() async throws -> Observed { try await observe(using: StackQueries()) }
+
+    func observe(using queries: StackQueries) async throws -> Observed {
+        var observed = Observed(services: try await summarise { try await queries.services(of: name) })
+        observed.refused = observed.services.isEmpty ? nil : try await queries.refusedDigests(of: name)
+        // Finish both lookups before anything can throw. An error would cancel them, and other stacks share them.
+        async let ofLogins = loginWarnings(using: queries)
+        var found = await published(services.filter(\.isFollowed), using: queries)
+        found.add(Published(warnings: await ofLogins))
         observed.published = found.digests
-        observed.refused = observed.services.isEmpty ? nil : try await refused()
         if !observed.services.isEmpty, deployment(over: observed) != nil {
-            let held = try await heldPrivileges(Docker.Client())
+            let held = try await heldPrivileges(queries.docker)
             for (index, service) in observed.services.enumerated() {
                 observed.services[index].privileges = held[service.name]
             }
@@ -21,16 +27,21 @@ extension Stack: HostResource {
         // the placement constraint that keeps tasks off failed hosts.
         var plain = observed
         for index in plain.services.indices { plain.services[index].leavesLostHost = nil }
-        if deployment(over: plain) != nil { found.add(await published(services.filter { !$0.isFollowed })) }
+        if deployment(over: plain) != nil {
+            found.add(await published(services.filter { !$0.isFollowed }, using: queries))
+        }
         observed.published = found.digests
-        observed.warnings = found.warnings.union(await ofLogins).sorted()
+        observed.warnings = found.warnings.sorted()
         return observed
     }
 
     func deployed() async throws -> [Observed.Service] {
+        try await summarise { try await Self.docker.services(filters: ["label": ["\(Labels.stack)=\(name)"]]) }
+    }
+
+    private func summarise(_ list: () async throws -> [Docker.Service]) async throws -> [Observed.Service] {
         do {
-            let services = try await Docker.Client().services(filters: ["label": ["\(Labels.stack)=\(name)"]])
-            return services.map { $0.observed(in: name) }.sorted { $0.name < $1.name }
+            return try await list().map { $0.observed(in: name) }.sorted { $0.name < $1.name }
         } catch let failure as Docker.Failure where failure.code == .unreachable {
             // Report no services, because Docker is not running yet. The plan starts Docker before deploying the stack.
             return []
@@ -38,7 +49,7 @@ extension Stack: HostResource {
     }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
-        if let names = change.loginUpdates { return try await updateLogins(of: names, Docker.Client()) }
+        if let names = change.loginUpdates { return try await updateLogins(of: names, Self.docker) }
         try? FileManager.default.removeItem(atPath: directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         try HostFile.makeDirectory("\(directory)/docker")

@@ -6,20 +6,9 @@ import Planning
 /// Pins the deployed images to the digests that the plan resolved.
 /// See docs/internals/swarm.md, "Stacks and images".
 extension Stack {
-    /// Returns the image digests that automatic updates have rejected for this stack.
-    func refused() async throws -> [String] {
-        struct Memory: Decodable {
-            struct Refusal: Decodable { var stack, digest: String }
-            var refusals: [Refusal]
-        }
-        guard let stored = try await Docker.Client().numbered(labelled: Labels.updates).last else { return [] }
-        return try JSONDecoder().decode(Memory.self, from: Data(stored.content)).refusals.filter { $0.stack == name }
-            .map(\.digest)
-    }
-
     /// Throws if a planned image has been rejected. An automatic update may have failed since the plan was made.
     func check(_ images: [String: String], over running: [Observed.Service]) async throws {
-        let refused = try await refused()
+        let refused = try await StackQueries().refusedDigests(of: name)
         for there in running {
             let old = ImageReference(ImageReference.origin(of: there.image))
             let new = ImageReference(ImageReference.origin(of: images[there.name] ?? ""))

@@ -15,22 +15,22 @@ extension Stack {
         }
     }
 
-    private static let registryDeadline = Duration.seconds(3)
+    static let registryDeadline = Duration.seconds(3)
 
     /// Resolves the services' image tags to digests. An image is omitted if its registry is slow or does not have it.
-    func published(_ services: [Service]) async -> Published {
+    func published(_ services: [Service], using queries: StackQueries = StackQueries()) async -> Published {
         let named = services.map(\.image).filter { ImageReference($0).digest == nil }
-        return await lookUp(Set(named + services.compactMap(\.lastImage)))
+        return await lookUp(Set(named + services.compactMap(\.lastImage)), queries)
     }
 
     /// Tests the registry logins that the plan's digest lookups do not already cover, with one image for each registry.
-    func loginWarnings() async -> Set<String> {
+    func loginWarnings(using queries: StackQueries = StackQueries()) async -> Set<String> {
         let byServer = Dictionary(grouping: services) { ImageReference.server(of: $0.image) }
         let untried = byServer.filter { server, services in
             loginDigests?[server] != nil
                 && !services.contains { $0.isFollowed && ImageReference($0.image).digest == nil }
         }
-        return await lookUp(Set(untried.values.compactMap { $0.first?.image })).warnings
+        return await lookUp(Set(untried.values.compactMap { $0.first?.image }), queries).warnings
     }
 
     /// Updates the registry login of the named services. Swarm does not restart a task if only the login changes.
@@ -54,13 +54,13 @@ extension Stack {
 
     private func login(for server: String) -> Docker.Login? { Self.logins(logins?.reveal() ?? "{}")[server] }
 
-    private func lookUp(_ images: Set<String>) async -> Published {
+    private func lookUp(_ images: Set<String>, _ queries: StackQueries) async -> Published {
         await withTaskGroup(of: Published?.self) { group in
             for (server, images) in Dictionary(grouping: images, by: ImageReference.server(of:)) {
                 group.addTask {
                     try? await Registry.Client.with(server, login: login(for: server), deadline: Self.registryDeadline)
                     {
-                        await lookUp(images, with: $0)
+                        await lookUp(images, with: $0, queries)
                     }
                 }
             }
@@ -68,11 +68,16 @@ extension Stack {
         }
     }
 
-    private func lookUp(_ images: [String], with client: Registry.Client) async -> Published {
+    private func lookUp(_ images: [String], with client: Registry.Client, _ queries: StackQueries) async -> Published {
         await withTaskGroup(of: Published.self) { group in
             for image in images {
                 group.addTask {
-                    do { return Published(digests: [image: try await digest(of: image, with: client)]) } catch {
+                    do {
+                        let found = try await queries.digests.value(for: image) {
+                            try await digest(of: image, with: client, or: queries.resolver)
+                        }
+                        return Published(digests: [image: found])
+                    } catch {
                         return Published(warnings: warning(of: error, for: image).map { [$0] } ?? [])
                     }
                 }
@@ -83,7 +88,8 @@ extension Stack {
 
     /// Resolves an image's digest. External registries get a `HEAD` request, because Docker would fetch the manifest,
     /// which Docker Hub counts as a pull.
-    private func digest(of image: String, with client: Registry.Client) async throws -> String {
+    private func digest(of image: String, with client: Registry.Client, or docker: Docker.Client) async throws -> String
+    {
         let server = ImageReference.server(of: image)
         if server != ownRegistry {
             let named = ImageReference(image.bytes(before: "@"))
@@ -94,7 +100,6 @@ extension Stack {
                 // Fall back to Docker, which may use a proxy, a client certificate or plain HTTP.
             }
         }
-        let docker = Docker.Client(deadline: Self.registryDeadline)
         return try await docker.publishedDigest(of: image, login: login(for: server))
     }
 

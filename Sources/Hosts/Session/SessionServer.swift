@@ -1,4 +1,5 @@
 import Dispatch
+import Estate
 import FoundationEssentials
 import Glibc
 import Planning
@@ -76,7 +77,10 @@ package struct SessionServer: Sendable {
             }
         }
         async let overview = Result.of { try await BatchedHostState.of(resources) }
-        var seen = await Self.observe(first) { try await Self.json(resources[$0].onHost) }
+        // Create the HTTP client only on a host that is asked about stacks.
+        let hasStacks = resources.contains { $0.id.kind == Stack.kind }
+        let queries: StackQueries? = hasStacks ? StackQueries() : nil
+        var seen = await Self.observe(first) { try await Self.json(resources[$0], using: queries) }
         let known = await overview
         let rest = await Self.observe(later) { try await Self.json(resources[$0].onHost, in: try known.get()) }
         seen.merge(rest) { first, _ in first }
@@ -103,6 +107,11 @@ package struct SessionServer: Sendable {
             for await (index, result) in group { all[index] = result }
             return all
         }
+    }
+
+    private static func json(_ resource: Resource, using queries: StackQueries?) async throws -> String {
+        guard case .stack(let stack) = resource, let queries else { return try await json(resource.onHost) }
+        return String(decoding: try JSONEncoder().encode(try await stack.observe(using: queries)), as: UTF8.self)
     }
 
     private static func json<Value: HostResource>(_ resource: Value) async throws -> String {

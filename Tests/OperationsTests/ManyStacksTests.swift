@@ -1,0 +1,49 @@
+import Engines
+import Estate
+import Planning
+import Synchronization
+import Systems
+import TestSupport
+import Testing
+
+@testable import Hosts
+@testable import Operations
+
+@Suite struct `An estate with many stacks` {
+    private static let names: [String] = (10..<40).map { "app\($0)" }
+
+    private static func stack(_ name: String) -> Stack {
+        let web = Stack.Service(
+            name: "web",
+            image: "own.invalid/web:1",
+            replicas: 1,
+            configuration: "",
+            isFollowed: true
+        )
+        var stack = Stack(name: name, text: "", services: [web])
+        stack.ownRegistry = "own.invalid"
+        return stack
+    }
+
+    @Test func `a plan asks Docker once for its version, the services, the rejected images and each tag`() async throws
+    {
+        let swarm = SwarmSample(services: Self.names.map { SwarmSample.service("\($0)_web") })
+        let server = StubServer { request in
+            if request.target == "/version" { return .json(#"{"Version":"26","ApiVersion":"1.45"}"#) }
+            if request.target.contains("/distribution/") { return .json(#"{"Descriptor":{"digest":"sha256:1"}}"#) }
+            return .json(request.target.contains("status=true") ? swarm.answer("/services") : "[]")
+        }
+        defer { server.stop() }
+        let docker = Docker.Client(socket: server.path, deadline: .seconds(3600))
+        let queries = StackQueries(docker: docker, resolver: docker)
+        for name in Self.names.prefix(3) {
+            let observed = try await Self.stack(name).observe(using: queries)
+            #expect(observed.services.map(\.name) == ["web"])
+            #expect(observed.published == ["own.invalid/web:1": "sha256:1"])
+        }
+        for part in ["/version", "status=true", "/configs", "/distribution/"] {
+            let count: Int = server.requests.count { $0.target.contains(part) }
+            #expect(count == 1, "\(part)")
+        }
+    }
+}
