@@ -46,4 +46,24 @@ import Testing
             #expect(count == 1, "\(part)")
         }
     }
+
+    @Test func `one request finds the removed stacks, and spares those of others`() async throws {
+        let estate = FakeEstate { state in
+            for name in Self.names {
+                state.services["\(name)_web"] = FakeEstate.Service(labels: [Labels.estate: "tern"])
+            }
+            state.services["foreign_web"] = FakeEstate.Service()
+        }
+        let design = Design(
+            estate: Estate(name: "tern", hosts: []),
+            stacks: Self.names.dropFirst().map(Self.stack),
+            certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret(""))
+        )
+        let read = try await DeployedStacks.read(Blueprint(stages: []), design: design, estate)
+        var removed: [String] = []
+        if case .known(let items, _) = read { removed = items.map(\.resource.id.name) }
+        #expect(removed == ["stack app10"])
+        let requests: [String] = estate.now.heard.filter { $0.contains("service") }
+        #expect(requests == ["a GET /services?status=true"])
+    }
 }

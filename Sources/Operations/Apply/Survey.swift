@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 package import Planning
 import Platform
@@ -151,7 +152,7 @@ extension Plan {
 /// The deployed stacks, as reported by one Swarm manager.
 enum DeployedStacks: Sendable {
     case known([Item], [Observation])
-    /// No Swarm manager was found, so the stacks could not be read. The failure gives the reason.
+    /// No Swarm manager listed the stacks. The failure gives the reason.
     case unknown(Failure)
 
     static func read(
@@ -171,9 +172,13 @@ enum DeployedStacks: Sendable {
             return .known(items, items.map { _ in Stack.absent })
         }
         let isWhole = selection.hasEstate && selection.has(StacksSystem.name) && selection.stack == nil
-        async let listed = isWhole ? hosts.run(StacksSystem.deployed(estate: design.estate.name), on: manager) : nil
+        async let listed: [Docker.Service] = isWhole ? hosts.docker(on: manager).services() : []
         let observed = try await hosts.observe(items.map(\.resource), on: manager)
-        let departed = try await listed.map { StacksSystem.departed($0, from: design) } ?? []
+        let services: [Docker.Service]
+        do { services = try await listed } catch {
+            return .unknown(Failure.of(error, while: "listing the stacks").on(manager))
+        }
+        let departed = StacksSystem.departed(services, from: design)
         // Give the stacks that will be removed an empty observation, because their current state does not matter.
         return .known(items + departed, observed + departed.map { _ in Observation(json: "{}") })
     }

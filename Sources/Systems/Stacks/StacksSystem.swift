@@ -1,4 +1,4 @@
-import Escaping
+package import EngineTypes
 package import Estate
 package import Planning
 
@@ -45,19 +45,10 @@ package enum StacksSystem: System {
         return coversRegistry || login.owns(image)
     }
 
-    /// Lists the stack of each service that carries the estate's label.
-    package static func deployed(estate: String) -> Command {
-        let format = "{{index .Spec.Labels \"\(Labels.stack)\"}} {{index .Spec.Labels \"\(Labels.estate)\"}}"
-        return Command(
-            "sh",
-            ["-c", "docker service ls -q | xargs -r docker service inspect --format \(Quote.shell(format))"]
-        )
-    }
-
     /// Returns removal items for the deployed stacks that have the estate's label but are no longer in the estate file.
-    package static func departed(_ listed: CommandResult, from design: Design) -> [Item] {
-        let labelled = listed.lines.map { $0.split(separator: " ").map(String.init) }
-            .filter { $0.count == 2 && $0[1] == design.estate.name }.map { $0[0] }
+    package static func departed(_ services: [Docker.Service], from design: Design) -> [Item] {
+        let own = services.filter { $0.spec.labels?[Labels.estate] == design.estate.name }
+        let labelled: [String] = own.compactMap { $0.spec.labels?[Labels.stack] }
         return Set(labelled).subtracting(design.stacks.map(\.name)).sorted().map { stack in
             let target = ResourceID(kind: Stack.kind, name: stack)
             let caution = "its containers stop; its volumes stay"
