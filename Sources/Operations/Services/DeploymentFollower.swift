@@ -15,12 +15,13 @@ package struct DeploymentFollower: Sendable {
         of hosts: any HostAccess,
         time: Stopwatch = Stopwatch()
     ) async -> DeploymentFollower {
+        var changed: [String: RollOut] = [:]
+        for step in plan.steps where step.resource.kind == Stack.kind {
+            changed[step.resource.name] = RollOut(stack: step.resource.name, services: step.change.loginUpdates)
+        }
         var all: [String: RollOutFollower] = [:]
-        if let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
-            for step in plan.steps where step.resource.kind == Stack.kind {
-                let rollOut = RollOut(stack: step.resource.name, services: step.change.loginUpdates)
-                all[step.resource.name] = await RollOutFollower.begin(rollOut, on: manager, of: hosts, time: time)
-            }
+        if !changed.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
+            all = await RollOutFollower.begin(all: changed, on: manager, of: hosts, time: time)
         }
         return DeploymentFollower(hosts: hosts, time: time, rollOuts: all)
     }
@@ -39,13 +40,23 @@ package struct DeploymentFollower: Sendable {
     ) async -> [Failure] {
         let changed = stacks.filter { rollOuts[$0.name] != nil }
         var failures: [Failure] = []
+        var pending = rollOuts
+        var wereComplete: Set<String> = []
+        if pending.count > 1 { wereComplete = await RollOutFollower.complete(among: pending) }
         for name in changed.map(\.name) {
-            let failure = await rollOuts[name]?.follow(timeout: timeout, stopping: stopping) { line in
+            guard let follower = pending.removeValue(forKey: name) else { continue }
+            let failure = await follower.follow(timeout: timeout, stopping: stopping) { line in
                 await report("\(name): \(line)")
             }
             if let failure { failures.append(failure) }
             // Report an interruption once, not for every stack.
             if stopping() { break }
+            // A stack that was complete before and after this wait has passed its two polls. A wait that failed may
+            // have been too short for that.
+            guard failure == nil else { continue }
+            let complete = await RollOutFollower.complete(among: pending)
+            for settled in complete.intersection(wereComplete) { pending[settled] = nil }
+            wereComplete = complete
         }
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
         // Skip paused stacks, including those that are still being migrated.

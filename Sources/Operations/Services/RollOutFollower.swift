@@ -22,6 +22,33 @@ package struct RollOutFollower: Sendable {
         return RollOutFollower(manager: manager, hosts: hosts, rollOut: rollOut, earlier: earlier, time: time)
     }
 
+    /// Records the existing tasks of several stacks with one listing. Both dictionaries are keyed by stack name.
+    static func begin(all rollOuts: [String: RollOut], on manager: String, of hosts: any HostAccess, time: Stopwatch)
+        async -> [String: RollOutFollower]
+    {
+        let manager = SwarmManager(manager, of: hosts)
+        let earlier: Set<String> = await listing(of: Array(rollOuts.values), on: manager)?.taskIdentifiers ?? []
+        return rollOuts.mapValues {
+            RollOutFollower(manager: manager, hosts: hosts, rollOut: $0, earlier: earlier, time: time)
+        }
+    }
+
+    /// Returns the names of the stacks whose rollouts look complete in one listing.
+    static func complete(among followers: [String: RollOutFollower]) async -> Set<String> {
+        guard let manager = followers.values.first?.manager,
+            let swarm = await listing(of: followers.values.map(\.rollOut), on: manager)
+        else { return [] }
+        return Set(followers.filter { $0.value.isComplete(in: swarm) }.keys)
+    }
+
+    private func isComplete(in swarm: SwarmListing) -> Bool {
+        rollOut.judge(swarm.keeping(rollOut.follows), earlier: earlier) == .done
+    }
+
+    private static func listing(of rollOuts: [RollOut], on manager: SwarmManager) async -> SwarmListing? {
+        try? await manager.listing { service in rollOuts.contains { $0.follows(service) } }
+    }
+
     /// The errors and logs collected during a rollout. Swarm soon discards failed tasks and their logs.
     private struct Observations {
         var complaints: [String: RollOut.TaskError] = [:]

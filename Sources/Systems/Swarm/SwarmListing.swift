@@ -23,10 +23,10 @@ package struct SwarmListing: Sendable {
         }
     }
 
-    package let services: [Docker.Service]
+    package private(set) var services: [Docker.Service]
     package let nodes: [Docker.Node]
     /// The tasks of the listed services, newest first.
-    package let tasks: [Task]
+    package private(set) var tasks: [Task]
 
     package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
 
@@ -59,6 +59,15 @@ package struct SwarmListing: Sendable {
                 hasFinished: finished.contains(task.id)
             )
         }
+    }
+
+    /// Returns the part of the listing that concerns some of its services.
+    package func keeping(_ isWanted: (Docker.Service) -> Bool) -> SwarmListing {
+        var part = self
+        part.services = services.filter(isWanted)
+        let names = Set(part.services.map(\.spec.name))
+        part.tasks = tasks.filter { names.contains($0.service) }
+        return part
     }
 
     package func tasks(of service: Docker.Service) -> [Task] { tasks.filter { $0.service == service.spec.name } }
