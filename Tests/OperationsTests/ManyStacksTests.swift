@@ -1,7 +1,6 @@
 import Engines
 import Estate
 import Planning
-import Synchronization
 import Systems
 import TestSupport
 import Testing
@@ -92,5 +91,40 @@ import Testing
         #expect(failures.count == (isStuck ? 1 : 0))
         let listings: Int = estate.now.heard.count { $0.contains("GET /services") }
         if !isStuck { #expect(listings == 5) }
+    }
+
+    @Test func `jobs, removals and the creators of shared networks run alone`() {
+        var stacks: [Stack] = Self.names.prefix(7).map(Self.stack)
+        stacks[0].networks = ["private"]
+        stacks[2].networks = ["shared"]
+        for index in [3, 4] { stacks[index].externals = [ExternalPart(.network, "shared")] }
+        stacks[5].services[0].isJob = true
+        let removal = Resource.retired(Retired(Self.stack("old").id))
+        let resources: [Resource] = stacks.map { Resource.stack($0) } + [removal]
+        let expected: [[Int]] = [[0, 1], [2], [3, 4], [5], [6], [7]]
+        #expect(StackBatches.of(resources) == expected)
+    }
+
+    @Test func `four stacks are deployed at once, and after Ctrl-C no fifth starts`() async {
+        let items: [Item] = Self.names.map { Item(StacksSystem.name, .stack(Self.stack($0))) }
+        let survey = Survey(blueprint: Blueprint(stages: [.estate(items)]), plan: Self.plan)
+        let estate = FakeEstate()
+        let (fourth, signal) = AsyncStream<Void>.makeStream()
+        let gate = Task<Void, Never> { for await _ in fourth {} }
+        let execution = Execution(survey, hosts: estate, stopping: { estate.said.count >= 4 }) { event in
+            guard case .started(let step) = event else { return }
+            estate.say(step.resource.name)
+            if estate.said.count >= 4 { signal.finish() }
+            await gate.value
+        }
+        #expect(await execution.run() == [Failure.stopped])
+        #expect(estate.said.sorted() == ["app10", "app11", "app12", "app13"])
+    }
+
+    @Test(arguments: ["config", "service"])
+    func `a conflict repeats a deployment only before a service has changed`(kind: String) {
+        var result = CommandResult(status: 1)
+        result.errors = "failed to update \(kind) site: update out of sequence"
+        #expect(Stack.collidesOnAttachment(result) == (kind == "config"))
     }
 }

@@ -102,7 +102,7 @@ extension Stack: HostResource {
 
     private func runRetrying(_ deployment: Command) async throws -> CommandResult {
         var result = try await Shell.run(deployment)
-        for _ in 0..<20 where lacksNetwork(result) {
+        for _ in 0..<20 where lacksNetwork(result) || Self.collidesOnAttachment(result) {
             try await Task.sleep(for: .seconds(1))
             result = try await Shell.run(deployment)
         }
@@ -115,6 +115,14 @@ extension Stack: HostResource {
     /// be listed, and then disappear before the first service uses it.
     func lacksNetwork(_ result: CommandResult) -> Bool {
         !result.succeeded && result.errors.contains("network \(name)_") && result.errors.contains(" not found")
+    }
+
+    /// Whether another stack stored a config or secret of the same name at the same moment. Docker stores those before
+    /// it changes a service, so repeating the deployment keeps the rollback targets.
+    static func collidesOnAttachment(_ result: CommandResult) -> Bool {
+        let actions = ["create config", "create secret", "update config", "update secret"]
+        let isConflict = result.errors.contains("AlreadyExists") || result.errors.contains("update out of sequence")
+        return !result.succeeded && isConflict && actions.contains { result.errors.contains("failed to \($0)") }
     }
 
     /// Extracts the images from Docker's warning `image NAME could not be accessed on a registry`. Docker deploys them

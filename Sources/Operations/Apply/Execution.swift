@@ -130,8 +130,7 @@ package struct Execution: Sendable {
         return [Failure(.failed, what, next: "fix the errors above, then run `trivet apply` again")]
     }
 
-    /// Runs estate-wide steps, such as stack deployments, in order on one Swarm manager. A failure does not stop the
-    /// rest.
+    /// Runs estate-wide steps, such as stack deployments, on one Swarm manager. A failure does not stop the rest.
     private func perform(_ steps: [Plan.Step], items: [Item]) async -> [Failure] {
         guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
             return [
@@ -142,12 +141,34 @@ package struct Execution: Sendable {
                 )
             ]
         }
-        var failures: [Failure] = []
+        var work: [Work] = []
         for step in steps {
-            guard !isStopping() else { return failures + [.stopped] }
-            guard let item = items.first(where: { $0.resource.id == step.resource }) else { continue }
-            if let failure = await apply(item, step, on: manager) { failures.append(failure) }
+            if let item = items.first(where: { $0.resource.id == step.resource }) { work.append((item, step)) }
+        }
+        var failures: [Failure] = []
+        for batch in StackBatches.of(work.map { $0.item.resource }) {
+            failures += await applyInParallel(batch.map { work[$0] }, on: manager)
+            if failures.last == Failure.stopped { break }
         }
         return failures
+    }
+
+    private typealias Work = (item: Item, step: Plan.Step)
+
+    /// Returns the failures in the plan's order, followed by the interruption if a step was left out.
+    private func applyInParallel(_ batch: [Work], on manager: String) async -> [Failure] {
+        await withTaskGroup(of: (Int, Failure?).self, returning: [Failure].self) { group in
+            var failures = [Failure?](repeating: nil, count: batch.count)
+            for (index, work) in batch.enumerated() {
+                if index >= StackBatches.width, let (done, failure) = await group.next() { failures[done] = failure }
+                guard !isStopping() else {
+                    failures[index] = Failure.stopped
+                    break
+                }
+                group.addTask { (index, await apply(work.item, work.step, on: manager)) }
+            }
+            for await (done, failure) in group { failures[done] = failure }
+            return failures.compactMap { $0 }
+        }
     }
 }
