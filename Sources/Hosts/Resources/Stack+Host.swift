@@ -2,6 +2,7 @@ import Engines
 package import Estate
 import FoundationEssentials
 package import Planning
+import Synchronization
 
 extension Stack: HostResource {
     /// The client that all stacks share. Each new client asks for Docker's version, for which Docker starts processes.
@@ -62,7 +63,7 @@ extension Stack: HostResource {
                 mode: "0600"
             )
         }
-        let version = try await Shell.check(Command("docker", ["version", "--format", "{{.Client.Version}}"])).output
+        let version = try await Self.commandVersion()
         let there = try await deployed()
         try await check(change.images ?? [:], over: there)
         var document = try document(images: change.images ?? [:], over: there, forDocker: version)
@@ -81,6 +82,16 @@ extension Stack: HostResource {
             try await deploy(document, ["--prune"], report: report)
         }
         await removeUnused()
+    }
+
+    private static let knownCommandVersion = Mutex<String?>(nil)
+
+    /// Returns the version of the `docker` command. A session installs packages before it deploys its first stack.
+    private static func commandVersion() async throws -> String {
+        if let known = knownCommandVersion.withLock({ $0 }) { return known }
+        let version = try await Shell.check(Command("docker", ["version", "--format", "{{.Client.Version}}"])).output
+        knownCommandVersion.withLock { $0 = version }
+        return version
     }
 
     /// The temporary directory for a deployment. It is in memory and is deleted afterwards, because its files may
@@ -140,12 +151,11 @@ extension Stack: HostResource {
     /// Removes the stack's unused secrets and configs. They are immutable in Swarm, so each change leaves an old one
     /// behind.
     private func removeUnused() async {
+        guard let query = try? Self.docker.filters(["label": ["\(Labels.stack)=\(name)"]]) else { return }
         for kind in ["secret", "config"] {
-            let list = Command(
-                "docker",
-                [kind, "ls", "--filter", "label=\(Labels.stack)=\(name)", "--format", "{{.Name}}"]
-            )
-            for old in (try? await Shell.run(list).lines) ?? [] where !text.shown.contains(old) {
+            let listed: [JSONValue]? = try? await Self.docker.get("/\(kind)s", query: query)
+            let names: [String] = (listed ?? []).compactMap { $0["Spec"]["Name"].text }
+            for old in names where !text.shown.contains(old) {
                 // Ignore errors, because Docker refuses to remove a secret or config that a service still uses. The
                 // next deployment tries again.
                 _ = try? await Shell.run(Command("docker", [kind, "rm", old]))
