@@ -31,10 +31,13 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         let context = try estate.context()
+        let workspace = context.workspace
+        let isText = format == .text
+        async let closed: [Note] = isText ? workspace.ingressWarnings() : []
         let status = try await EstateClient(context).status()
         switch format {
         case .json: try Listing.json(status)
-        case .text: print(StatusText.render(status, closed: context.workspace.ingressWarnings()))
+        case .text: print(StatusText.render(status, closed: await closed))
         }
         for line in await ServerAccount.advice(on: status, in: context) { Terminal.say("note: \(line)") }
         if !status.verdict.well { throw SilentExit(status: ExitCode.failed.rawValue) }
