@@ -91,10 +91,17 @@ extension Sessions {
         question: @escaping @Sendable (HostSession) async throws -> Value
     ) async throws -> Value {
         let turn = Atomic(0)
-        let first = await firstResponse(of: hosts) { host in
-            try await withAny([host], connector: connector, fallback: false) { session in
+        let first = await firstResponse(of: hosts) { (host: Host) -> Value in
+            // Give the first host a head start, because logins that are not needed take CPU time from its response.
+            let isSpare = host.name != hosts.first?.name
+            if isSpare { try await Task.sleep(for: patience / 4) }
+            let isBehind = isSpare && turn.load(ordering: .relaxed) > 0
+            if isBehind { try await Task.sleep(for: patience * 3 / 4) }
+            let waited: Duration = isBehind ? patience : .zero
+            return try await withAny([host], connector: connector, fallback: false) { session in
                 // Stagger the queries, because each host in turn queries all the others.
-                try await Task.sleep(for: patience * turn.add(1, ordering: .relaxed).oldValue)
+                let place: Int = turn.add(1, ordering: .relaxed).oldValue
+                try await Task.sleep(for: patience * place - waited)
                 return try await question(session)
             }
         }
