@@ -9,6 +9,9 @@ struct ApplyCommand: AsyncParsableCommand {
             Trivet changes hosts in parallel, but restarts engines such as Docker on one host at a time. A failure on
             one host does not stop the others. Without a terminal, add --yes.
 
+            For a plan of more than ten steps, a terminal shows counters, the running steps, warnings and failures. To
+            get a line for every step, send standard error to a pipe or a file.
+
             Ctrl-C stops the command after the current step on each host. A second Ctrl-C exits immediately, and the
             hosts still finish those steps. Run the command again to continue.
 

@@ -23,5 +23,7 @@ struct Interrupts: Interruption {
     /// Records that all work has started, so an interrupt now only stops the progress display.
     func watch() { Self.watches.store(true, ordering: .relaxed) }
 
-    var stopping: Bool { Self.count.load(ordering: .relaxed) > 0 }
+    static var hasArrived: Bool { Self.count.load(ordering: .relaxed) > 0 }
+
+    var stopping: Bool { Self.hasArrived }
 }

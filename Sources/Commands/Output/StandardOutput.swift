@@ -17,9 +17,11 @@ enum StandardOutput {
     }
 
     /// The terminal's size, or 80 by 24 if standard output is not a terminal.
-    static var size: Size {
+    static var size: Size { terminalSize(of: STDOUT_FILENO) }
+
+    static func terminalSize(of descriptor: Int32) -> Size {
         var size = winsize()
-        guard unsafe ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_row > 1, size.ws_col > 0 else {
+        guard unsafe ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_row > 1, size.ws_col > 0 else {
             return Size(rows: 24, columns: 80)
         }
         return Size(rows: Int(size.ws_row), columns: Int(size.ws_col))

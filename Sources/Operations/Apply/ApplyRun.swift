@@ -96,6 +96,7 @@ struct ApplyRun: Workflow {
     private func execute(_ survey: Survey) async -> [Failure] {
         let interrupts = dialogue.catchInterrupts()
         return await dialogue.showProgress(on: intent.estate.hosts.map(\.name)) { show in
+            await show(.planned(survey.plan.steps))
             let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
             let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
             let execution = Execution(survey, hosts: hosts, stopping: { interrupts.stopping }) { await show($0) }

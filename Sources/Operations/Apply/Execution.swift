@@ -103,7 +103,7 @@ package struct Execution: Sendable {
         let sink = sink
         return await step.follow(sink, time) {
             try await hosts.apply(item.resource, step.change, system: item.system, on: host) { line in
-                await sink(.note(host: step.host, line))
+                await sink(.detail(step, line))
             }
         }
     }
