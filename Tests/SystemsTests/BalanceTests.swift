@@ -32,9 +32,52 @@ struct BalanceTests {
             let place = try #require(after[index].hosts.firstIndex(of: move.from))
             after[index].hosts[place] = move.to
         }
-        if plan.moves.count < 5 { #expect(Balance(memory: memory, services: after).plan(isAsked: false).moves.isEmpty) }
-        return try plan.moves.map { "\($0.service) \($0.from)\($0.to) \($0.way) \($0.outage)" }
-            + (plan.moves.count < 5 ? [] : moves(after))
+        #expect(Balance(memory: memory, services: after).plan(isAsked: false).moves.isEmpty)
+        return plan.moves.map { "\($0.service) \($0.from)\($0.to) \($0.way) \($0.outage)" }
+    }
+
+    /// Hosts with these numbers of tasks. Every third task causes an outage when it moves.
+    static func balance(_ counts: [Int]) -> Balance {
+        let hosts = counts.indices.map { "h\($0)" }
+        var memory: [String: Int] = [:]
+        var services: [Balance.Service] = []
+        for (host, count) in zip(hosts, counts) {
+            memory[host] = 8 << 30
+            for number in 0..<count {
+                var service = Balance.Service(name: "\(host)-\(number)", hosts: [host], allowed: Set(hosts))
+                service.memory = 50 << 20
+                service.startsFirst = number % 3 != 0
+                services.append(service)
+            }
+        }
+        return Balance(memory: memory, services: services)
+    }
+
+    static let spreads: [([Int], Int)] = [
+        ([30, 31, 0], 20), ([21, 20, 19], 1), ([2, 1, 1], 0), ([10, 10, 0, 0, 0], 12),
+    ]
+
+    @Test(arguments: spreads)
+    func `one requested plan reaches an even spread with the fewest moves`(counts: [Int], moves: Int) throws {
+        let plan = Self.balance(counts).plan(isAsked: true)
+        let hosts = try #require(plan.hosts)
+        let after: [Int] = hosts.map(\.after.tasks).sorted()
+        let difference: Int = after[after.count - 1] - after[0]
+        #expect(hosts.map(\.before.tasks) == counts)
+        #expect(difference <= 1)
+        #expect(plan.moves.map(\.outage) == [Int](repeating: 0, count: moves))
+    }
+
+    @Test func `a small difference causes no automatic move`() {
+        #expect(Self.balance([22, 20, 19]).plan(isAsked: false).moves.isEmpty)
+    }
+
+    @Test func `the outcome reports the actual spread, and any moves that are left`() {
+        let plan = Self.balance([4, 0]).plan(isAsked: true)
+        let even = Self.balance([2, 2]).plan(isAsked: true)
+        #expect(plan.outcome(made: 2, leaving: even) == "Moves made: 2 of 2. Tasks per host: h0 2, h1 2.")
+        #expect(plan.outcome(made: 0, leaving: plan).hasSuffix("run `trivet rebalance` again."))
+        #expect(plan.outcome(made: 2, leaving: Balance.Plan()) == "Moves made: 2 of 2.")
     }
 
     @Test func `nothing moves when all is spread`() throws {
@@ -56,7 +99,7 @@ struct BalanceTests {
         #expect(unasked.allSatisfy { $0.hasPrefix("s") })
         let balance = Balance(memory: Self.memory, services: services)
         #expect(balance.plan(isAsked: false).stays["db"]?.hasPrefix("a move causes 4 s of downtime") == true)
-        #expect(balance.plan(isAsked: true).moves.map(\.outage) == [0, 0, 0, 0, 4])
+        #expect(balance.plan(isAsked: true).moves.map(\.outage) == [0, 0, 0, 0, 0, 0, 0, 4])
     }
 
     @Test func `a shortage after a failure is told, and ended although counts get less even`() throws {

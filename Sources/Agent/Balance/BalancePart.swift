@@ -117,6 +117,7 @@ struct BalancePart: AgentPart, Service {
         let peaks = await peaks()
         let usable = status.hosts.filter { nodes.map(\.name).contains($0.name) }
         let memory = Self.memoryForTasks(on: usable, running: running)
+        let lasting = Set(status.services.map(\.name))
         let services = all.compactMap { deployed -> Balance.Service? in
             let name = deployed.spec.name
             guard let own = containers[name] else { return nil }
@@ -129,6 +130,7 @@ struct BalancePart: AgentPart, Service {
                 volumes: try? volumes.config()
             )
             service.hasMovedToday = moved[name].map { abs($0.timeIntervalSinceNow) < Self.secondsPerDay } ?? false
+            if !lasting.contains(name) { service.weight = 0 }
             return service
         }
         let balance = Balance(memory: memory, services: services.merging(VolumeGroup.all(among: all)))

@@ -6,6 +6,9 @@ import Workspace
 
 /// Implements `trivet rebalance`. The agent on the Swarm leader moves the tasks, one at a time.
 package struct Rebalancer: Workflow {
+    /// How long replaced tasks get to stop before the result is reported. Until they stop, they count twice.
+    private static let settlingTime = Duration.seconds(30)
+
     package let context: OperationContext
 
     package init(_ context: OperationContext) { self.context = context }
@@ -16,10 +19,10 @@ package struct Rebalancer: Workflow {
 
     package func perform(_ plan: Balance.Plan) async throws {
         try dialogue.agree("Move these tasks?", otherwise: "nothing was moved")
-        try await change(workspace.estate().name, by: "trivet rebalance") {
-            sessions in
+        try await change(workspace.estate().name, by: "trivet rebalance") { sessions in
             let client = UpdateClient(context: context, hosts: sessions)
-            for move in plan.moves {
+            var made = 0
+            for (index, move) in plan.moves.enumerated() {
                 let now: Balance.Plan = try await client.ask(BalanceAPI.plan)
                 // Check that the service may still move, but only before its first move. Later, a task that has just
                 // moved may still be stopping and distort the check.
@@ -27,11 +30,23 @@ package struct Rebalancer: Workflow {
                     say("\(move.service) is not moved: \(why)")
                     continue
                 }
-                say("moving \(move.title) from \(move.from)")
+                say("moving \(move.title) from \(move.from) (\(index + 1) of \(plan.moves.count))")
                 let failures: [Failure] = try await client.ask(BalanceAPI.move, move, within: 330)
                 if let failure = failures.first { throw failure }
+                made += 1
             }
-            return "The moves are done; `trivet rebalance` shows whether more would help."
+            return plan.outcome(made: made, leaving: try await remainder(of: plan, client))
         }
+    }
+
+    /// Plans again once the replaced tasks have stopped.
+    private func remainder(of plan: Balance.Plan, _ client: UpdateClient) async throws -> Balance.Plan {
+        var latest = plan
+        try await time.poll(within: Self.settlingTime, every: .seconds(1)) { () -> PollResult<Void> in
+            latest = try await client.ask(BalanceAPI.plan)
+            return latest.taskCount <= plan.taskCount ? .done(()) : .waiting(nil)
+        } late: { _ in
+        }
+        return latest
     }
 }

@@ -1,11 +1,21 @@
 /// Rates a placement of tasks.
 extension Balance {
-    /// The drawbacks of a placement. Costs are compared field by field, in the order of declaration.
-    struct Cost: Comparable {
+    /// How even the spread must become.
+    struct Goal {
+        /// Automatic moves happen only for a clear gain.
+        static let roughlyEven = Goal(toleratedTaskDifference: 2, taskMargin: 2)
+        static let even = Goal(toleratedTaskDifference: 1, taskMargin: 1)
+
+        var toleratedTaskDifference: Int
+        var taskMargin: Int
+
         /// The minimum improvement in each part of the cost that justifies a move. It keeps tasks from moving back and
         /// forth.
-        private static let margins = Cost(surplusReplicas: 1, memoryShortage: 1, fullestHost: 2, unevenTasks: 2)
+        var margins: Cost { Cost(surplusReplicas: 1, memoryShortage: 1, fullestHost: 2, unevenTasks: taskMargin) }
+    }
 
+    /// The drawbacks of a placement. Costs are compared field by field, in the order of declaration.
+    struct Cost: Comparable {
         /// The replicas that share a host although they could be spread.
         var surplusReplicas: Int
         /// The memory that the remaining hosts would lack if one host failed, summed over all such failures, in units
@@ -23,8 +33,8 @@ extension Balance {
         }
 
         /// Returns the reason for a move that leads to this cost, or nil if the move gains too little.
-        func improvement(over before: Cost, leaving host: String) -> String? {
-            func hasFallen(_ field: (Cost) -> Int) -> Bool { field(before) - field(self) >= field(Self.margins) }
+        func improvement(over before: Cost, leaving host: String, goal: Goal) -> String? {
+            func hasFallen(_ field: (Cost) -> Int) -> Bool { field(before) - field(self) >= field(goal.margins) }
             guard self < before else { return nil }
             if hasFallen(\.surplusReplicas) { return "its replicas share a host" }
             if hasFallen(\.memoryShortage) { return "a host's failure would leave too little memory" }
@@ -34,21 +44,10 @@ extension Balance {
         }
     }
 
-    struct Load {
-        var tasks = 0
-        var bytes = 0
-
-        mutating func addTask(of service: Service) {
-            tasks += service.weight
-            bytes += service.memory
-        }
-    }
-
     /// The load of each usable host, by its name.
     typealias Loads = [String: Load]
 
     private static let shortageUnitBytes = 64 << 20
-    private static let toleratedTaskDifference = 2
 
     var loads: Loads {
         var loads = memory.mapValues { _ in Load() }
@@ -58,24 +57,30 @@ extension Balance {
         return loads
     }
 
-    var cost: Cost {
+    /// The value of ``Cost/memoryShortage``. It is slow to compute, because it simulates the failure of every host.
+    var memoryShortage: Int {
         let loads = loads
+        let missingBytes = memory.keys.flatMap { shortage(without: $0, loads).values }.reduce(0, +)
+        return missingBytes / Self.shortageUnitBytes
+    }
+
+    /// Rates these loads on the assumption that no failure leaves a host short of memory.
+    func optimisticCost(of loads: Loads, surplusReplicas: Int, goal: Goal) -> Cost {
         let counts = loads.values.map(\.tasks)
         var unevenTasks = 0
         for count in counts {
-            for other in counts { unevenTasks += max(0, count - other - Self.toleratedTaskDifference) }
+            for other in counts { unevenTasks += max(0, count - other - goal.toleratedTaskDifference) }
         }
-        let missingBytes = memory.keys.flatMap { shortage(without: $0, loads).values }.reduce(0, +)
         return Cost(
-            surplusReplicas: services.map(surplus).reduce(0, +),
-            memoryShortage: missingBytes / Self.shortageUnitBytes,
+            surplusReplicas: surplusReplicas,
+            memoryShortage: 0,
             fullestHost: memory.keys.map { usedTenths(of: $0, loads) }.max() ?? 0,
             unevenTasks: unevenTasks
         )
     }
 
     func usedTenths(of host: String, _ loads: Loads) -> Int {
-        (loads[host]?.bytes ?? 0) * 10 / max(1, memory[host] ?? 0)
+        (loads[host]?.memory ?? 0) * 10 / max(1, memory[host] ?? 0)
     }
 
     /// Counts the tasks of a service that exceed their host's share of an even spread.
@@ -97,7 +102,7 @@ extension Balance {
         }
         var missing: [String: Int] = [:]
         for (host, available) in memory where host != lost {
-            if let needed = loads[host]?.bytes, needed > available { missing[host] = needed - available }
+            if let needed = loads[host]?.memory, needed > available { missing[host] = needed - available }
         }
         return missing
     }

@@ -23,7 +23,7 @@ package struct Balance: Sendable {
         /// The other services in the same ``VolumeGroup``.
         package var companions: [String] = []
         /// The number of tasks that each entry of `hosts` represents. It exceeds 1 when services that share a volume
-        /// move as one.
+        /// move as one. It is 0 for a temporary service, such as a scheduled job.
         package var weight = 1
     }
 
@@ -48,21 +48,15 @@ package struct Balance: Sendable {
         package var title: String { ([service] + (companions ?? [])).joined(separator: ", ") }
     }
 
-    package struct Plan: Sendable, Equatable, Codable {
-        package var moves: [Move] = []
-        /// The reason why a service does not move, by its name.
-        package var stays: [String: String] = [:]
-    }
-
     /// A possible move and the placement that it leads to.
     private struct Candidate {
         var move: Move
-        var after: Balance
+        var serviceIndex: Int
+        var after: Service
         var cost: Cost
-        var taskMemory: Int
 
         func isBetter(than other: Candidate) -> Bool {
-            (cost, move.outage, taskMemory) < (other.cost, other.move.outage, other.taskMemory)
+            (cost, move.outage, after.memory) < (other.cost, other.move.outage, other.after.memory)
         }
     }
 
@@ -72,9 +66,9 @@ package struct Balance: Sendable {
         var hosts: [String]
     }
 
-    private static let maximumMoves = 5
-    /// The number of least loaded hosts that larger estates consider as targets of a move. Tasks then move only from
-    /// the fullest host, unless their service has replicas that should be spread out.
+    /// The number of candidates whose memory shortage is simulated before the best one so far is accepted.
+    private static let maximumSimulations = 16
+    /// The number of least loaded hosts that are considered as targets for a task.
     private static let maximumTargets = 3
     private static let stopFirstOutageSeconds = 4
     private static let restartOutageSeconds = 1
@@ -88,7 +82,7 @@ package struct Balance: Sendable {
         self.services = services.sorted { $0.name < $1.name }
     }
 
-    /// Repeatedly chooses the best move. Moves that cause an outage are listed last.
+    /// Chooses the best move until none helps. Moves that cause an outage are listed last.
     ///
     /// - Parameter isAsked: whether the operator requested the rebalancing. If not, only moves without downtime are
     ///   allowed.
@@ -98,10 +92,14 @@ package struct Balance: Sendable {
         for service in services {
             for name in [service.name] + service.companions { plan.stays[name] = stays(service, isAsked: isAsked) }
         }
-        while plan.moves.count < Self.maximumMoves, let best = state.best(except: plan.stays) {
+        var settled = Set(plan.stays.keys)
+        while let best = state.best(except: settled, goal: isAsked ? .even : .roughlyEven) {
             plan.moves.append(best.move)
-            state = best.after
+            state.services[best.serviceIndex] = best.after
+            // A plan restarts a service's only task at most once.
+            if best.after.hosts.count == 1 { settled.insert(best.after.name) }
         }
+        plan.hosts = hostLoads(after: state.loads)
         plan.moves = plan.moves.filter { $0.outage == 0 } + plan.moves.filter { $0.outage > 0 }
         return plan
     }
@@ -133,37 +131,55 @@ package struct Balance: Sendable {
         return service.isReplaceable ? nil : "a restart may interrupt it; run `trivet rebalance` to move it"
     }
 
-    private func best(except stays: [String: String]) -> Candidate? {
-        let currentCost = cost
-        let loads = loads
-        let rank = { (host: String) in (usedTenths(of: host, loads), loads[host]?.tasks ?? 0, host) }
-        let emptiestFirst = memory.keys.sorted { rank($0) < rank($1) }
-        let isLarge = emptiestFirst.count > Self.maximumTargets + 1
-        let sources = isLarge ? Array(emptiestFirst.suffix(1)) : emptiestFirst
-        let targets = isLarge ? Array(emptiestFirst.prefix(Self.maximumTargets)) : emptiestFirst
+    private func hostLoads(after: Loads) -> [HostLoad] {
+        let before = loads
+        return memory.keys.sorted().map { host -> HostLoad in
+            let old = before[host] ?? Load()
+            return HostLoad(name: host, capacity: memory[host] ?? 0, before: old, after: after[host] ?? old)
+        }
+    }
+
+    /// Finds the best move. It simulates host failures only for the most promising candidates.
+    private func best(except settled: Set<String>, goal: Goal) -> Candidate? {
+        var current = optimisticCost(of: loads, surplusReplicas: services.map(surplus).reduce(0, +), goal: goal)
+        current.memoryShortage = memoryShortage
         var best: Candidate?
-        for (index, service) in services.enumerated() where stays[service.name] == nil {
-            for from in Set(service.hosts).sorted() where sources.contains(from) || surplus(of: service) > 0 {
-                for option in options(of: service, from: from, to: targets, loads) {
-                    guard let candidate = candidate(option, forServiceAt: index, improving: currentCost) else {
-                        continue
-                    }
-                    if best.map(candidate.isBetter) ?? true { best = candidate }
-                }
-            }
+        for (rank, promising) in candidates(except: settled, improving: current, goal: goal).enumerated() {
+            if let best, rank >= Self.maximumSimulations || !promising.isBetter(than: best) { break }
+            var candidate = promising
+            var after = self
+            after.services[candidate.serviceIndex] = candidate.after
+            candidate.cost.memoryShortage = after.memoryShortage
+            let reason = candidate.cost.improvement(over: current, leaving: candidate.move.from, goal: goal)
+            guard let reason else { continue }
+            candidate.move.why = reason
+            if best.map(candidate.isBetter) ?? true { best = candidate }
         }
         return best
     }
 
-    /// Evaluates a possible move. Returns nil if it does not improve the balance enough.
-    private func candidate(_ option: Option, forServiceAt index: Int, improving currentCost: Cost) -> Candidate? {
-        var after = self
-        after.services[index].hosts = option.hosts
-        let newCost = after.cost
-        guard let reason = newCost.improvement(over: currentCost, leaving: option.move.from) else { return nil }
-        var move = option.move
-        move.why = reason
-        return Candidate(move: move, after: after, cost: newCost, taskMemory: services[index].memory)
+    /// Lists the moves that may improve the balance, with their optimistic costs. The most promising comes first.
+    private func candidates(except settled: Set<String>, improving current: Cost, goal: Goal) -> [Candidate] {
+        let loads = loads
+        let rank = { (host: String) in (usedTenths(of: host, loads), loads[host]?.tasks ?? 0, host) }
+        let emptiestFirst = memory.keys.sorted { rank($0) < rank($1) }
+        var found: [Candidate] = []
+        for (index, service) in services.enumerated() where !settled.contains(service.name) {
+            let otherSurplus = current.surplusReplicas - surplus(of: service)
+            for from in Set(service.hosts).sorted() where memory[from] != nil || surplus(of: service) > 0 {
+                for option in options(of: service, from: from, to: emptiestFirst, loads) {
+                    var moved = service
+                    moved.hosts = option.hosts
+                    var after = loads
+                    for host in service.hosts { after[host]?.removeTask(of: service) }
+                    for host in moved.hosts { after[host]?.addTask(of: service) }
+                    let cost = optimisticCost(of: after, surplusReplicas: otherSurplus + surplus(of: moved), goal: goal)
+                    guard cost.improvement(over: current, leaving: from, goal: goal) != nil else { continue }
+                    found.append(Candidate(move: option.move, serviceIndex: index, after: moved, cost: cost))
+                }
+            }
+        }
+        return found.sorted { $0.isBetter(than: $1) }
     }
 
     private static func outage(of service: Service) -> Int {
@@ -172,8 +188,8 @@ package struct Balance: Sendable {
         return service.isReplaceable ? 0 : restartOutageSeconds
     }
 
-    /// Lists the possible moves off a host. A single task can go to any target, but Swarm chooses the host for a
-    /// service with several tasks.
+    /// Lists the possible moves off a host. A single task can go to the first targets that fit, but Swarm chooses the
+    /// host for a service with several tasks.
     private func options(of service: Service, from: String, to targets: [String], _ loads: Loads) -> [Option] {
         func move(_ to: String, _ way: Move.Way) -> Move {
             Move(
@@ -186,7 +202,8 @@ package struct Balance: Sendable {
             )
         }
         guard service.hosts.count > 1 else {
-            return targets.filter { $0 != from && fits(service, on: $0) }.map { target in
+            let fitting = targets.filter { $0 != from && fits(service, on: $0) }
+            return fitting.prefix(Self.maximumTargets).map { target in
                 Option(move: move(target, .constraint), hosts: [target])
             }
         }
