@@ -41,6 +41,7 @@ struct FailoverPart: AgentPart, Service {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await prepareElections() }
+                group.addTask { await BackgroundFailoverRunner(context: context).run() }
                 group.addTask { await runner.run(observing: view) }
             }
         }

@@ -53,7 +53,7 @@ struct PeerWatch: Service {
     var routing: @Sendable (HostRoutingState?, _ peer: String) async -> Void = { _, _ in }
     /// Called when a whole host is gone, not just its agent.
     var lost: @Sendable (Peers.Peer) async -> Void = { _ in }
-    /// Replaces the TCP probe ``Peers/isGone(_:)`` in tests.
+    /// Replaces the TCP probe ``Peers/isGone(_:)``.
     var knock: (@Sendable (Peers.Peer) async -> Bool)?
     var clock: any Clock<Duration> = ContinuousClock()
 

@@ -179,7 +179,7 @@ extension ServiceConversion {
     /// that the service writes to.
     ///
     /// - Returns: whether the constraint was added.
-    func enableFastFailover() -> Bool {
+    func enableFastFailover(isBackground: Bool) -> Bool {
         let restart = deploy["restart_policy"]
         guard stack.estate.hosts.count > 2, !isJob, replicas != nil, restart?["condition"]?.text != "none",
             restart?["max_attempts"] == nil
@@ -195,7 +195,8 @@ extension ServiceConversion {
         }
         let constraints = deploy["placement"]?["constraints"]?.items ?? []
         deploy.setDefault("placement", .mapping([]))
-        deploy["placement"]?["constraints"] = .list(constraints + [.text(Labels.notLost)])
+        let added: String = isBackground ? Labels.notVacated : Labels.notLost
+        deploy["placement"]?["constraints"] = .list(constraints + [.text(added)])
         return true
     }
 

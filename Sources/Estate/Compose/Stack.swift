@@ -90,7 +90,7 @@ extension Stack {
         /// The volumes that several tasks share but only one host can mount, or nil if there are none. A placement
         /// constraint for each (see ``VolumeLabel``) keeps those tasks on the same node.
         package var groupVolumes: [String]?
-        /// Whether the service has the constraint ``Labels/notLost``, which moves its tasks off a lost host
+        /// Whether the service has one of ``Labels/failoverConstraints``, which move its tasks off a lost host
         /// immediately.
         package var leavesLostHost = false
         /// Whether the service is a job that runs to completion on each deployment of its stack.

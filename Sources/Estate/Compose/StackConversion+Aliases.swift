@@ -28,7 +28,7 @@ extension ServiceConversion {
     }
 
     /// The host names that appear in the service's environment, command, entry point or health check.
-    fileprivate var namedHosts: Set<String> {
+    var namedHosts: Set<String> {
         var names = checkedHosts
         for entry in output["environment"]?.entries ?? [] {
             names.formUnion(HostNames.found(in: entry.value.text ?? "", of: entry.key))

@@ -7,11 +7,13 @@ struct StackRendering {
     let services: [ServiceConversion]
     /// The declared networks, plus `host` if a service uses host networking.
     private var networks: [String: YAMLValue]
+    private let background: Set<String>
 
     init(stack: StackConversion, parts: StackParts, services: [ServiceConversion]) {
         self.stack = stack
         self.parts = parts
         self.services = services
+        background = BackgroundServices.names(among: services)
         networks = parts.networks
         if services.contains(where: { $0.usedNetworks.contains("host") }), networks["host"] == nil {
             networks["host"] = .mapping([
@@ -108,7 +110,7 @@ struct StackRendering {
         // does not redeploy the service.
         service.raiseHealthTimeout()
         let constraints = service.placementConstraints.filter { Constraint($0)?.volume == nil }
-        let leavesLostHost = service.enableFastFailover()
+        let leavesLostHost = service.enableFastFailover(isBackground: background.contains(service.name))
         if service.allowSuccessfulExit() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration
         labels[Labels.plainVariables] = PlainVariables.label(for: service.output["environment"])

@@ -23,6 +23,12 @@ package enum Labels {
     package static let lost = "trivet.lost"
     /// The placement constraint that moves a service's tasks off a node as soon as it is marked as lost.
     package static let notLost = "node.labels.\(lost)!=yes"
+    /// Marks a lost node whose background services may move too.
+    package static let vacated = "trivet.vacated"
+    /// The placement constraint that background services have instead of ``notLost``.
+    package static let notVacated = "node.labels.\(vacated)!=yes"
+    /// A service with either of these constraints has fast failover.
+    package static let failoverConstraints: Set<String> = [notLost, notVacated]
     /// A service label that Trivet sets and immediately rolls back. This restores the service's rollback status, which
     /// a forced update clears.
     package static let rolledBack = "trivet.rolled-back"

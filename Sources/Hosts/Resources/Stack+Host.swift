@@ -187,7 +187,8 @@ extension Docker.Service {
         observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
         observed.ended = spec.labels?[Labels.ended]
         observed.restartDelay = spec.taskTemplate?.restart?.delay
-        observed.leavesLostHost = spec.taskTemplate?.placement?.constraints?.contains(Labels.notLost) ?? false
+        observed.leavesLostHost =
+            spec.taskTemplate?.placement?.constraints?.contains { Labels.failoverConstraints.contains($0) } ?? false
         observed.runningTasks = tasks?.running
         return observed
     }
