@@ -76,7 +76,7 @@ struct HeartbeatListener: Sendable {
         case ended
         /// The stream is open, but heartbeats have stopped arriving.
         case silent
-        /// Heartbeats have stopped, and the host does not respond to TCP probes either.
+        /// Heartbeats have stopped, and the host has rebooted or does not respond to TCP probes.
         case gone
     }
 
@@ -126,6 +126,9 @@ struct HeartbeatListener: Sendable {
             guard (try? await Task.sleep(until: seen + late)) != nil else { return .ended }
             guard last.at == seen else { continue }
             if await peers.isGone(peer), last.at == seen { return .gone }
+            // An agent that exits closes its streams, and a frozen one keeps its port. A closed port behind an open
+            // stream therefore means that the host has rebooted.
+            if await peer.refusesConnections(), last.at == seen { return .gone }
             guard (try? await Task.sleep(until: seen + silent)) != nil else { return .ended }
             if last.at == seen { return .silent }
         }

@@ -137,7 +137,8 @@ struct AgentAssembly {
     }
 
     private static func peerWatch(_ context: AgentContext, _ parts: AgentParts) -> PeerWatch {
-        PeerWatch(
+        let booting = BootingPeers()
+        return PeerWatch(
             peers: context.peers,
             suspects: context.suspects,
             keeper: context.table,
@@ -148,7 +149,8 @@ struct AgentAssembly {
                 async let closed: Void = MonitorConnections(mount: parts.fence.watch.mount).close(to: peer.address)
                 await parts.database.keeper.lose(peer)
                 await closed
-            }
+            },
+            knock: { peer in await booting.isGone(peer, among: context.peers, suspects: context.suspects) }
         )
     }
 
