@@ -13,7 +13,7 @@ import Testing
                 "systemd-nspawn", "-D", "/lab/kestrel/root", "--boot", "--register=no", "--keep-unit",
                 "--machine=tl3-kestrel", "--network-namespace-path=/run/netns/tl3-kestrel", "--capability=all",
                 "--resolv-conf=off", "--timezone=off",
-                "--system-call-filter=@keyring bpf perf_event_open @module @raw-io",
+                "--system-call-filter=@keyring bpf perf_event_open pidfd_getfd @module @raw-io",
                 "--bind=/lab/kestrel/docker:/var/lib/docker", "--bind=/lab/kestrel/containerd:/var/lib/containerd",
                 "--bind=/dev/loop4:/dev/vdb", "--bind=/dev/fuse", "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1",
             ]

@@ -23,6 +23,7 @@ package struct CommandExample: Sendable {
         "request-recorder --keep": "The recorder runs until systemd stops it.",
         "request-recorder --search": "Each agent runs it for `trivet requests`.",
         "host-session": "Every command that reaches a host runs it there.",
+        "edge-stand-in": "systemd runs it on every host.",
         "volume-stand-in": "systemd runs it on every host, before Docker.",
         "database-changes": restoreToAMoment, "database-changes --domain": restoreToAMoment,
         "database-changes --after": restoreToAMoment, "database-changes --until": restoreToAMoment,

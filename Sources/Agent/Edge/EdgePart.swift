@@ -29,7 +29,12 @@ struct EdgePart: AgentPart, StatusContributor {
         files = wayIn.acme.map { CertificateFiles(acme: $0) }
         refusals = CertificateErrorLog(missingRecord: IngressSettings.missingRecord(to: wayIn.addresses ?? []))
         var services: [any Service] = [
-            ResolverService(port: settings.port + 1, board: context.table.board, logger: context.logger),
+            ResolverService(
+                port: settings.port + 1,
+                socketNote: context.paths.resolverNote,
+                board: context.table.board,
+                logger: context.logger
+            ),
             CaddyController(
                 caddy: Caddy.Client(http: context.http, socket: context.paths.caddy),
                 keeper: context.table,

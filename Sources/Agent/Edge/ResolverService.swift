@@ -2,6 +2,7 @@ import CNIOLinux
 import Dispatch
 import FoundationEssentials
 import Glibc
+import Hosts
 import Logging
 import ServiceLifecycle
 import Synchronization
@@ -12,6 +13,7 @@ import Systems
 /// the HTTP requests behind them wait instead of failing.
 struct ResolverService: Service {
     let port: Int
+    let socketNote: String
     let board: SharedRoutingTable
     let logger: Logger
     var environment = ProcessInfo.processInfo.environment
@@ -27,6 +29,7 @@ struct ResolverService: Service {
             do {
                 let descriptor = try ServiceManager.sockets(environment).first ?? Self.bind(port)
                 ServiceManager.notify("FDSTORE=1\nFDNAME=resolver", with: descriptor, environment: environment)
+                share(descriptor)
                 await serve(descriptor)
                 return
             } catch {
@@ -36,6 +39,12 @@ struct ResolverService: Service {
             let isOver = await cancelWhenGracefulShutdown { (try? await Task.sleep(for: pause)) == nil }
             if isOver { return }
         }
+    }
+
+    /// Tells ``FallbackResolver`` where to find the socket.
+    private func share(_ descriptor: Int32) {
+        guard let data = try? JSONEncoder().encode(SharedDescriptor(descriptor)) else { return }
+        logger.attempt("writing \(socketNote)") { try data.write(to: URL(filePath: socketNote), options: .atomic) }
     }
 
     private func serve(_ descriptor: Int32) async {
@@ -74,9 +83,10 @@ struct ResolverService: Service {
     }
 
     /// Responds to every queued DNS query. The read event fires again when more arrive.
-    static func answerAll(_ descriptor: Int32, _ board: SharedRoutingTable) {
+    static func answerAll(_ descriptor: Int32, _ board: SharedRoutingTable, until end: ContinuousClock.Instant? = nil) {
         var buffer = [UInt8](repeating: 0, count: 1500)
         while true {
+            if let end, ContinuousClock.now >= end { return }
             var sender = sockaddr_storage()
             var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
             let count = unsafe withUnsafeMutablePointer(to: &sender) { pointer in

@@ -36,6 +36,21 @@ package enum AgentMain {
         }
     }
 
+    /// Runs ``FallbackResolver`` until a signal ends the process.
+    package static func runFallbackResolver() async throws {
+        NIOSingletons.groupLoopCountSuggestion = 1
+        NIOSingletons.blockingPoolThreadCountSuggestion = 1
+        let settings = try read(HostPaths.agentSettings)
+        let paths = AgentPaths()
+        let http = HTTPClient(configuration: try configuration(paths, settings))
+        // The short timeout keeps an unreachable peer from using up the lease of the other hosts' tasks.
+        let peers = Peers(all: Peers(settings: settings, http: http).all, http: http, deadline: .milliseconds(300))
+        let docker = Docker.Client(http: http, socket: paths.docker)
+        let tasks = LastKnownTasks(store: TableStore(path: paths.table), docker: docker, peers: peers)
+        try? await FallbackResolver(socketNote: paths.resolverNote, tasks: tasks, logger: Logger.agent).run()
+        try await http.shutdown()
+    }
+
     private static func read(_ path: String) throws -> AgentSettings {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw Misconfigured(description: "the agent's settings \(path) cannot be read; run `trivet apply`")

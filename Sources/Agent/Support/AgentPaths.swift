@@ -22,4 +22,7 @@ struct AgentPaths: Sendable {
     var authority = HostPaths.authorityCertificate
     var certificate = HostPaths.certificate
     var privateKey = HostPaths.privateKey
+
+    /// The file in which the agent describes its DNS socket for ``FallbackResolver``.
+    var resolverNote: String { socket + ".resolver" }
 }

@@ -49,7 +49,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 subcommands: [
                     AgentCommand.self, RouterCommand.self, HostSessionCommand.self,
                     VolumeStandInCommand.self, DatabaseChangesCommand.self, HandOverLeadCommand.self,
-                    RequestRecorderCommand.self,
+                    RequestRecorderCommand.self, EdgeStandInCommand.self,
                     DNSChallengeCommand.self,
                 ]
             ),

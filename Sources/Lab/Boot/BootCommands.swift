@@ -46,7 +46,7 @@ package enum BootCommands {
         return ["env"] + environment + [
             "systemd-nspawn", "-D", paths.root, "--boot", "--register=no", "--keep-unit", "--machine=\(host.machine)",
             "--network-namespace-path=/run/netns/\(host.machine)", "--capability=all", "--resolv-conf=off",
-            "--timezone=off", "--system-call-filter=@keyring bpf perf_event_open @module @raw-io",
+            "--timezone=off", "--system-call-filter=@keyring bpf perf_event_open pidfd_getfd @module @raw-io",
         ] + (binds + extras).map { "--bind=\($0)" }
             // Debian 13's systemd refuses to boot on cgroup v1 without this argument.
             + (mode == .legacy ? ["SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"] : [])

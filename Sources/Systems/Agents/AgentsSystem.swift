@@ -16,7 +16,7 @@ package enum AgentsSystem: System {
         let watched = [
             HostPaths.agentSettings, HostPaths.authorityCertificate, HostPaths.certificate, unitPath, HostPaths.binary,
         ]
-        return trust + certificate(on: host, in: design) + [
+        let agent: [Resource] = [
             .file(
                 File(
                     HostPaths.agentSettings,
@@ -33,6 +33,7 @@ package enum AgentsSystem: System {
                 )
             ),
         ]
+        return trust + certificate(on: host, in: design) + agent + EdgeStandIn.resources
     }
 
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {

@@ -1,0 +1,13 @@
+import Agent
+import ArgumentParser
+
+/// `trivet edge-stand-in`, started by systemd on every host.
+struct EdgeStandInCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "edge-stand-in",
+        abstract: "Respond to Caddy's lookups of tasks while the agent hangs.",
+        discussion: "systemd starts it as trivet-edge-stand-in.service; there is no need to start it by hand."
+    )
+
+    func run() async throws { try await AgentMain.runFallbackResolver() }
+}
