@@ -73,14 +73,15 @@ struct PeerWatch: Service {
         while !Task.isCancelled {
             state = await check(peer, previous: state)
             // Pause between checks only if the host is reachable. Probes of a dead host already wait for their timeout.
-            if !isMarkedGone(peer) { try? await clock.sleep(for: state.retryDelay) }
+            if !isMarkedGone(peer) || isKeptOut(peer) { try? await clock.sleep(for: state.retryDelay) }
         }
     }
 
     /// Listens to the peer until its heartbeats stop, and returns its new state. A suspect's host is probed first.
     func check(_ peer: Peers.Peer, previous: PeerState) async -> PeerState {
         if previous.isSuspect {
-            let isGone = await failsProbes(peer, count: isMarkedGone(peer) ? 1 : Self.probesUntilGone)
+            let isSilent = await failsProbes(peer, count: isMarkedGone(peer) ? 1 : Self.probesUntilGone)
+            let isGone = isSilent || isKeptOut(peer)
             await record(previous.afterFailedCheck, of: peer, isGone: isGone)
             if isGone { return previous.afterFailedCheck }
         }
@@ -101,6 +102,8 @@ struct PeerWatch: Service {
         if end != .ended { await record(state, of: peer, isGone: end == .gone) }
         return state
     }
+
+    private func isKeptOut(_ peer: Peers.Peer) -> Bool { suspects.flapping.value == peer.address }
 
     private func isMarkedGone(_ peer: Peers.Peer) -> Bool { suspects.gone.value.contains(peer.address) }
 

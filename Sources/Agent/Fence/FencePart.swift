@@ -54,6 +54,19 @@ struct Fence: Sendable {
         StorageReader(settings: context.settings, ceph: ceph, watch: watch, peers: neighbours.peers, config: config)
     }
 
+    /// The services that limit the cost of an unreliable network.
+    fileprivate var linkServices: [any Service] {
+        let peers = context.peers
+        let flaps = FlapController(
+            peers: peers,
+            suspects: context.suspects,
+            journal: context.journal,
+            firewall: PeerFirewall(table: FlapController.table, settings: context.settings),
+            isUnreachable: { await peers.isGone($0) }
+        )
+        return [flaps]
+    }
+
     /// Returns the background services for fencing. `volumes` is passed in because it is created after the gate, and
     /// must recheck its locks after a remount.
     fileprivate func services(volumes: VolumeController) -> [any Service] {
@@ -114,7 +127,7 @@ struct FencePart: AgentPart {
 
     /// - Parameter routing: this host's database routing state, which is sent with each heartbeat.
     init(_ fence: Fence, volumes: VolumeController, routing: ObservableValue<HostRoutingState>) {
-        services = fence.services(volumes: volumes)
+        services = fence.services(volumes: volumes) + fence.linkServices
         api = FenceHandlers(
             neighbours: fence.neighbours,
             watch: fence.watch,
@@ -125,6 +138,15 @@ struct FencePart: AgentPart {
     }
 
     var peerPostPaths: Set<String> { [FenceAPI.yield.path, FenceAPI.isolation.path] }
+
+    func health() async -> SystemHealth? {
+        let address = api.neighbours.suspects.flapping.value
+        guard let peer = api.neighbours.peers.all.first(where: { $0.address == address }) else { return nil }
+        return SystemHealth(
+            problems: [FlapController.problem(peer.name)],
+            next: "trivet events    see when the link failed"
+        )
+    }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 }

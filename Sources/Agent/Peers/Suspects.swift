@@ -11,6 +11,8 @@ final class Suspects: Sendable {
     let gone = ObservableValue<Set<String>>([])
     /// The names of hosts that no other host can reach either.
     let lost = ObservableValue<Set<String>>([])
+    /// The address of the host that ``FlapController`` keeps out. It stays gone even if it responds.
+    let flapping = ObservableValue<String?>(nil)
 
     var current: Set<String> { silent.union(isolated.withLock { $0 }) }
     /// The addresses of unresponsive hosts, without those that are only avoided because this host is isolated.
