@@ -81,6 +81,9 @@ package enum CephSettings {
         CephGoal.Setting("global", "mon_client_ping_interval", "1"),
         CephGoal.Setting("global", "mon_client_ping_timeout", "3"),
         CephGoal.Setting("global", "mon_client_hunt_interval", "1"),
+        // After a partition, daemons reconnect within 1 s and find a monitor within 3 s, instead of 15 s and 10 s.
+        CephGoal.Setting("global", "ms_max_backoff", "1"),
+        CephGoal.Setting("global", "mon_client_hunt_interval_max_multiple", "3"),
         // A client resends requests for a lost OSD once it has a new OSD map. By default it fetches one only after 10
         // to 15 s.
         CephGoal.Setting("global", "objecter_timeout", "1.5"),
