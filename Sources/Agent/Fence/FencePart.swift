@@ -64,7 +64,7 @@ struct Fence: Sendable {
             firewall: PeerFirewall(table: FlapController.table, settings: context.settings),
             isUnreachable: { await peers.isGone($0) }
         )
-        return [flaps]
+        return [flaps, StalledConnections(peers: peers, suspects: context.suspects)]
     }
 
     /// Returns the background services for fencing. `volumes` is passed in because it is created after the gate, and
