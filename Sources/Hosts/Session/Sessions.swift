@@ -94,9 +94,9 @@ extension Sessions {
         let first = await firstResponse(of: hosts) { (host: Host) -> Value in
             // Give the first host a head start, because logins that are not needed take CPU time from its response.
             let isSpare = host.name != hosts.first?.name
-            if isSpare { try await Task.sleep(for: patience / 4) }
+            if isSpare { try await Task.sleep(for: patience / 2) }
             let isBehind = isSpare && turn.load(ordering: .relaxed) > 0
-            if isBehind { try await Task.sleep(for: patience * 3 / 4) }
+            if isBehind { try await Task.sleep(for: patience / 2) }
             let waited: Duration = isBehind ? patience : .zero
             return try await withAny([host], connector: connector, fallback: false) { session in
                 // Stagger the queries, because each host in turn queries all the others.
