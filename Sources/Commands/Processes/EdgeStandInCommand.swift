@@ -6,7 +6,7 @@ struct EdgeStandInCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "edge-stand-in",
         abstract: "Respond to Caddy's lookups of tasks while the agent hangs.",
-        discussion: "systemd starts it as trivet-edge-stand-in.service; there is no need to start it by hand."
+        discussion: "systemd runs this command as trivet-edge-stand-in.service on every host."
     )
 
     func run() async throws { try await AgentMain.runFallbackResolver() }
