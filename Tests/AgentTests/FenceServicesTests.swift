@@ -212,7 +212,9 @@ struct FenceServicesTests {
         known.put(CephMountStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
-        for _ in 0..<4 { await reporter.pass(&lost) }
+        for _ in 0..<4 {
+            for loss in await reporter.pass(&lost) { await reporter.blocklistRemainingClients(after: loss) }
+        }
         let year = CephFenceActions.blocklistSeconds
         #expect(
             tools.said == [
@@ -227,6 +229,26 @@ struct FenceServicesTests {
             ]
         )
         #expect(try await fixture.journal.entries().first?.subject == "h3")
+    }
+
+    @Test func `a host that returns and is lost again between two passes is reported again`() async throws {
+        let docker = Self.docker(["h1": "ready", "h2": "ready", "h3": "down"])
+        let fixture = try WatcherTests.Fixture(Docker.Client.patient(docker.path))
+        defer {
+            docker.stop()
+            JournalTests.remove(fixture.path)
+        }
+        let tools = CephCommands(settledAfter: 0)
+        let neighbours = Self.neighbours(docker, silent: ["10.78.0.3"])
+        let reporter = Self.reporter(fixture, tools, neighbours, PeerMountCache())
+        var lost = LostHosts()
+        let losses = await reporter.pass(&lost)
+        let first = try #require(losses.first)
+        for isSuspect in [false, true] { _ = neighbours.suspects.set("10.78.0.3", isSuspect: isSuspect) }
+        await reporter.blocklistRemainingClients(after: first)
+        #expect(tools.said.isEmpty)
+        for _ in 0..<3 { await reporter.pass(&lost) }
+        #expect(tools.told.withLock { $0.count } == 2)
     }
 
     @Test(arguments: [(true, 1, false), (false, 1, false), (true, 2, false), (true, 1, true)])

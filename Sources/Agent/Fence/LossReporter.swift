@@ -12,6 +12,12 @@ import Systems
 /// and ``MountWatchdog`` on that host remounts CephFS.
 /// See docs/internals/files.md, "When an OSD is lost".
 struct LossReporter: Service {
+    /// One outage of a host, which ends when the host responds again.
+    struct Loss: Sendable {
+        let host: String
+        let earlierReturns: Int?
+    }
+
     let settings: AgentSettings
     let ceph: Ceph.Client
     /// Sends commands to Ceph as `client.admin`, whose key is stored on monitor hosts. One process sends all of them,
@@ -33,15 +39,24 @@ struct LossReporter: Service {
         // On a single host, idle until shutdown: there are no peers to watch, but returning would stop the agent.
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
-            var lost = LostHosts()
-            let signal = neighbours.suspects.lost.subscribe().signal
-            while (try? await SharedTimer.wait(for: signal)) != nil {
-                if neighbours.silent.isEmpty || isWanted() { await pass(&lost) }
+            await withDiscardingTaskGroup { group in
+                var lost = LostHosts()
+                let signal = neighbours.suspects.lost.subscribe().signal
+                while (try? await SharedTimer.wait(for: signal)) != nil {
+                    guard neighbours.silent.isEmpty || isWanted() else { continue }
+                    // Listing the sessions waits for the metadata server, and must not delay the next report.
+                    for loss in await pass(&lost) { group.addTask { await blocklistRemainingClients(after: loss) } }
+                }
             }
         }
     }
 
-    func pass(_ lost: inout LostHosts) async {
+    /// Reports the hosts that are newly lost, and returns those that this host has reported.
+    @discardableResult
+    func pass(_ lost: inout LostHosts) async -> [Loss] {
+        let returns = neighbours.returns
+        lost.update(returns: returns)
+        var reported: [Loss] = []
         var absences: [String: Absence] = [:]
         for host in neighbours.silent { absences[host] = await neighbours.judge(host) }
         for host in lost.next(absences) {
@@ -52,7 +67,9 @@ struct LossReporter: Service {
                     lost.failed(host)
                     continue
                 }
-                if leads { try await report(host) }
+                guard leads else { continue }
+                try await report(host)
+                reported.append(Loss(host: host, earlierReturns: returns[host]))
             } catch {
                 logger.warning(
                     "cannot report a lost host to Ceph",
@@ -61,6 +78,7 @@ struct LossReporter: Service {
                 lost.failed(host)
             }
         }
+        return reported
     }
 
     /// Waits up to 12 s for a monitor quorum without the lost host. A change proposed earlier would wait for the lost
@@ -100,20 +118,37 @@ struct LossReporter: Service {
                 detail: "the host is unreachable, and Ceph now rejects its CephFS client \(client)"
             )
         }
-        try await blocklistOthers(of: host)
     }
 
     /// Blocklists the host's remaining CephFS sessions, as listed by the metadata server, which may still be failing
     /// over. It waits first, because the `ceph` CLI uses CPU that the replacement containers need.
-    private func blocklistOthers(of host: String) async throws {
-        let address = settings.address(of: host) ?? host
+    func blocklistRemainingClients(after loss: Loss) async {
+        var isRetry = false
+        while (try? await clock.sleep(for: .seconds(2))) != nil, isOngoing(loss), isWanted() {
+            if isRetry, await neighbours.judge(loss.host) != .gone { continue }
+            do {
+                return try await blocklistSessions(after: loss)
+            } catch {
+                logger.warning(
+                    "cannot blocklist the CephFS sessions of a lost host",
+                    metadata: ["host": "\(loss.host)", "problem": "\(error)"]
+                )
+            }
+            isRetry = true
+        }
+    }
+
+    private func blocklistSessions(after loss: Loss) async throws {
+        let address = settings.address(of: loss.host) ?? loss.host
         let patient = ceph.within(.seconds(10))
-        try await clock.sleep(for: .seconds(2))
         // Blocklist sessions only while the host is still lost, because a returned host may have a valid new client.
-        for session in try await patient.sessions()
-        where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
+        for session in try await patient.sessions() where session.address.hasPrefix("\(address):") && isOngoing(loss) {
             try await patient.block(session.address, seconds: CephFenceActions.blocklistSeconds)
             try await patient.evict(session: session.id)
         }
+    }
+
+    private func isOngoing(_ loss: Loss) -> Bool {
+        neighbours.silent.contains(loss.host) && neighbours.returns[loss.host] == loss.earlierReturns
     }
 }

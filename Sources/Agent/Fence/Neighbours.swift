@@ -55,6 +55,9 @@ struct Neighbours: Sendable {
         return Set(peers.all.filter { addresses.contains($0.address) }.map(\.name))
     }
 
+    /// The number of times that each peer has responded again after being silent.
+    var returns: [String: Int] { peers.all.reduce(into: [:]) { $0[$1.name] = suspects.returns(of: $1.address) } }
+
     /// Returns each host's Swarm node state, or nil unless this host is a manager with a quorum.
     private func states() async -> [String: Docker.NodeState]? {
         let nodes = await answer(within: patience) { try await docker.nodes() }
