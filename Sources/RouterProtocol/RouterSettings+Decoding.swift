@@ -95,7 +95,10 @@ extension RouterSettings.User: Decodable {
     package init(from decoder: any Decoder) throws {
         let keys = try SettingsObject(
             decoder,
-            ["name", "password", "previous_passwords", "policy", "causal", "connections", "pool", "exactly_once"]
+            [
+                "name", "password", "previous_passwords", "policy", "causal", "connections", "pool", "exactly_once",
+                "collation", "timezone",
+            ]
         )
         name = try keys.required("name")
         password = try keys.required("password")
@@ -105,6 +108,8 @@ extension RouterSettings.User: Decodable {
         connections = try keys.bounded("connections", 0...100_000, 0)
         pool = try keys.optional("pool") ?? true
         exactlyOnce = try keys.optional("exactly_once")
+        collation = try keys.optional("collation")
+        timezone = try keys.optional("timezone")
     }
 }
 

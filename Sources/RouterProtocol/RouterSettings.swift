@@ -82,7 +82,7 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
 
     package struct User: Sendable, Equatable, Encodable {
         enum CodingKeys: String, CodingKey {
-            case name, password, policy, causal, connections, pool
+            case name, password, policy, causal, connections, pool, collation, timezone
             case exactlyOnce = "exactly_once"
             case previousPasswords = "previous_passwords"
         }
@@ -96,6 +96,10 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         package var pool = true
         /// The database for the `trivet_writes` marker table. Setting it enables exactly-once writes for this user.
         package var exactlyOnce: String?
+        /// The ID of the collation for clients that choose no character set at login.
+        package var collation: UInt8?
+        /// The `time_zone` that each session starts with.
+        package var timezone: String?
 
         /// All accepted passwords, starting with the current one.
         package var passwords: [String] { [password] + (previousPasswords ?? []) }

@@ -6,9 +6,10 @@ package struct LocalMariaDB: Sendable {
     package let directory: ScratchDirectory
     package var socket: String { directory["socket"] }
 
-    package static func with(_ body: (LocalMariaDB) async throws -> Void) async throws {
+    /// - Parameter options: further options for the server, without spaces.
+    package static func with(options: [String] = [], _ body: (LocalMariaDB) async throws -> Void) async throws {
         let server = LocalMariaDB(directory: try ScratchDirectory())
-        try await Shell.check(Command("sh", ["-ec", start, server.directory.path], timeout: 300))
+        try await Shell.check(Command("sh", ["-ec", start, server.directory.path] + options, timeout: 300))
         let outcome = await Result.of { try await body(server) }
         _ = try await server.run("SHUTDOWN")
         try outcome.get()
@@ -23,9 +24,11 @@ package struct LocalMariaDB: Sendable {
     }
 
     private static let start = """
+        options=$*
         set -- --no-defaults --user="$(id -un)" --datadir="$0/data" --tmpdir="$0" --innodb-log-file-size=4M
         mariadb-install-db "$@" --force --auth-root-authentication-method=normal --skip-test-db > /dev/null
-        timeout 600 /usr/sbin/mariadbd "$@" --skip-networking --socket="$0/socket" > "$0/log" 2>&1 < /dev/null &
+        timeout 600 /usr/sbin/mariadbd "$@" --skip-networking --socket="$0/socket" $options \
+            > "$0/log" 2>&1 < /dev/null &
         until mariadb --no-defaults --socket="$0/socket" --user=root -e 'DO 0' 2> /dev/null; do
             kill -0 $! || { cat "$0/log" >&2; exit 1; }
             sleep 0.1

@@ -3,6 +3,7 @@ enum DatabaseReader {
     private static let keys = [
         "engine", "databases", "users", "memory", "cache", "failure_detection", "causal", "slow_log", "defaults",
     ]
+    private static let routerKeys = ["routing", "causal", "connections", "exactly_once", "character_set", "timezone"]
     static let example = "`database: { databases: { forum: { password: !secret forum-db } } }`"
 
     /// Parses the database settings. The default engine depends on the number of hosts.
@@ -47,7 +48,7 @@ enum DatabaseReader {
             }
             let mapping = entry.value.mapping(
                 "`\(entry.key): { password: !secret \(entry.key)-db }`",
-                known: ["user", "password", "routing", "causal", "connections", "exactly_once"]
+                known: ["user", "password"] + routerKeys
             )
             guard let mapping else { return nil }
             let name = mapping["user"].flatMap(userName) ?? entry.key
@@ -61,7 +62,7 @@ enum DatabaseReader {
         let example = "{ password: !secret reporter, reads: [forum] }"
         return (cursor.mapping("`users: { reporter: \(example) }`")?.entries ?? []).compactMap { entry in
             checkUser(entry.name, named: entry.key)
-            let known = ["password", "reads", "writes", "routing", "causal", "connections", "exactly_once"]
+            let known = ["password", "reads", "writes"] + routerKeys
             guard let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: known) else { return nil }
             let reads = mapping["reads"].map(names) ?? []
             let writes = mapping["writes"].map(names) ?? []
@@ -86,16 +87,20 @@ enum DatabaseReader {
         let connections = mapping["connections"].flatMap(connections)
         let causality = mapping["causal"]?.oneOf(Causality.self)
         let isExactlyOnce = mapping["exactly_once"]?.flag() ?? false
-        return password.map {
-            DatabaseUser(
-                name: name,
-                password: $0,
-                routing: routing,
-                causality: causality,
-                connections: connections,
-                isExactlyOnce: isExactlyOnce
-            )
-        }
+        let characterSet = mapping["character_set"]?.oneOf(DatabaseCharacterSet.self)
+        let timezone = mapping["timezone"].flatMap(TimeZoneReader.readNameOrOffset)
+        guard let password else { return nil }
+        var user = DatabaseUser(
+            name: name,
+            password: password,
+            routing: routing,
+            causality: causality,
+            connections: connections,
+            isExactlyOnce: isExactlyOnce
+        )
+        user.characterSet = characterSet
+        user.timezone = timezone
+        return user
     }
 
     private static func granting(_ user: DatabaseUser, writes: [String], reads: [String] = []) -> DatabaseUser {

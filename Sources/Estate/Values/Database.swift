@@ -82,6 +82,10 @@ package struct DatabaseUser: Sendable, Equatable {
     /// Whether each of the user's writes also stores a record of itself. If a database server fails during a write,
     /// that record shows on the other servers whether the write committed.
     package var isExactlyOnce: Bool
+    /// The character set of connections whose client chooses none, or nil for utf8mb4.
+    package var characterSet: DatabaseCharacterSet?
+    /// The time zone that sessions start with, as a name or an offset, or nil for the database server's.
+    package var timezone: String?
 
     package init(
         name: String,

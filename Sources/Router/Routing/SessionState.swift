@@ -51,6 +51,12 @@ struct SessionState: Sendable, Equatable {
         hidesQuotes = hidesFromLogin
     }
 
+    /// Sets the variables that a user's sessions have after the login and after a reset.
+    mutating func applyDefaults(of user: RouterSettings.User) {
+        if user.causal == .estate { waitForAll() }
+        if let zone = user.timezone { set("time_zone", zone) }
+    }
+
     /// Enables `wsrep_sync_wait` as if the client had set it, so that it is replayed on every backend connection.
     mutating func waitForAll() { set("wsrep_sync_wait", "1") }
 

@@ -48,12 +48,12 @@ extension Session {
         isAdmitted = false
         capabilities = request.capabilities.intersection(.routed)
         compresses = request.capabilities.contains(.compress)
-        collation = request.collation
+        collation = LoginCollation.resolve(request.collation, offered: login.greeting.collation, for: user)
         attributes = request.attributes
         settleLogin()
-        state = SessionState(collation: request.collation)
+        state = SessionState(collation: collation)
         state.schema = request.database
-        if user.causal == .estate { state.waitForAll() }
+        state.applyDefaults(of: user)
         ClientLogin.fastAuthSuccess(request, sequence: sequence).map(write)
         phase = .serving
         start(Job(kind: .enter(sequence: sequence)))

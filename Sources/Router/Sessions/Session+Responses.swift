@@ -101,7 +101,7 @@ extension Session: BackendOwner {
             main?.stateVersion = state.version
             main?.wasReset = true
             main?.skipsSyncWait = false
-            if user?.causal == .estate { state.waitForAll() }
+            if let user { state.applyDefaults(of: user) }
             if let main { main.send(Command.text(.query, SessionState.greeting), form: .results, for: .nothing) }
             release(reader, isClean: false)
             reader = nil

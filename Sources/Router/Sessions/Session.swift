@@ -90,7 +90,8 @@ final class Session: ChannelDuplexHandler {
             version: worker.view.version,
             connection: id,
             scramble: Method.scramble(using: &worker.generator),
-            capabilities: transport.offersTLS ? Capabilities.offered.union(.tls) : .offered
+            capabilities: transport.offersTLS ? Capabilities.offered.union(.tls) : .offered,
+            collation: worker.rules.greetingCollation
         )
         login = ClientLogin(greeting: greeting, transport: transport, passwords: worker.rules.passwords)
     }

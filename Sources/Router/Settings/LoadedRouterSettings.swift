@@ -13,12 +13,14 @@ struct LoadedRouterSettings: Sendable {
 
     let settings: RouterSettings
     let users: [String: RouterSettings.User]
+    let greetingCollation: UInt8
     let clientTLS: ClientTLS?
     let memberTLS: NIOSSLContext?
 
     init(_ settings: RouterSettings) throws {
         self.settings = settings
         users = Dictionary(settings.users.map { ($0.name, $0) }) { first, _ in first }
+        greetingCollation = LoginCollation.offered(to: settings.users)
         clientTLS = try settings.tls.flatMap { $0.clients == .off ? nil : try Self.server($0) }
         memberTLS = try settings.tls.flatMap { $0.members == .off ? nil : try Self.client($0) }
     }

@@ -31,7 +31,8 @@ package enum BaseSystem: System {
     }
 
     private static func packageNames(for estate: Estate) -> [String] {
-        estate.timezone == nil ? packages : packages + ["tzdata"]
+        let usesZones = estate.timezone != nil || estate.database?.namedTimeZones.isEmpty == false
+        return usesZones ? packages + ["tzdata"] : packages
     }
 
     /// Adds the host names to cloud-init's template too. With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from

@@ -53,7 +53,8 @@ package enum DatabaseSystem: System {
                 )
             ),
         ]
-        return resources + [spec.engine == .galera ? stopTimeout : .unit(single)]
+        resources.append(spec.engine == .galera ? stopTimeout : .unit(single))
+        return resources + DatabaseTimeZones.resources(for: spec, timeoutFactor: design.estate.timeoutFactor)
     }
 
     /// Disables Debian's stop timeout of 15 minutes, after which systemd would report a member as stopped while it is

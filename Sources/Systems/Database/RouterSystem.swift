@@ -125,6 +125,8 @@ extension RouterSystem {
         // For exactly-once commits, the router records each commit in a database. Choose one that the user may write
         // to.
         own.exactlyOnce = user.isExactlyOnce ? user.writes.first : nil
+        own.collation = user.characterSet?.collationID
+        own.timezone = user.timezone
         return own
     }
 
