@@ -116,7 +116,10 @@ let package = Package(
         module(
             "Import",
             ["Systems", "Planning", "Estate", "EngineTypes", "Escaping", crypto],
-            files: ["Moving/inventory.sh", "Moving/move.sh", "Moving/old.sh"]
+            files: [
+                "Moving/inventory.sh", "Moving/inventory-database.sh", "Moving/old.sh", "Moving/old-database.sh",
+                "Moving/old-finish.sh", "Moving/old-web.sh",
+            ]
         ),
         module(
             "Agent",

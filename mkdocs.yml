@@ -98,6 +98,7 @@ nav:
       - reference/metrics.md
       - reference/ports.md
       - reference/router.md
+      - reference/migration.md
       - reference/lab.md
       - "project/CHANGELOG.md"
   - Internals:
@@ -113,6 +114,7 @@ nav:
       - internals/files.md
       - internals/database.md
       - internals/backups.md
+      - internals/migration.md
       - internals/monitoring.md
       - internals/security.md
       - "project/bench/README.md"

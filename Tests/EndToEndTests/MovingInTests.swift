@@ -3,7 +3,7 @@ import Planning
 import Testing
 
 extension EndToEnd.MovingIn {
-    /// Runs one container with a directory of pages behind nginx.
+    /// Runs one container with a directory of pages behind nginx. A cron job that restarts it needs a decision.
     private static let smallServer = """
         set -e
         apt-get install -qy --no-install-recommends nginx-light busybox-static
@@ -20,7 +20,17 @@ extension EndToEnd.MovingIn {
         }
         END
         systemctl restart nginx
+        mkdir -p /etc/cron.d
+        echo '0 5 1 1 * root docker restart notes' > /etc/cron.d/notes
         """
+
+    private struct RehearsedMove: Decodable {
+        struct Decision: Decodable { var name: String }
+        struct Rehearsal: Decodable { var compared: [String] }
+
+        var decisions: [Decision]
+        var rehearsal: Rehearsal
+    }
 
     @Test func `a container moves in with its files, and the old server forwards its visitors`() async throws {
         let lab = try await Labs.shared.weather()
@@ -34,7 +44,13 @@ extension EndToEnd.MovingIn {
             try lab.write("known_hosts", try lab.read("known_hosts") + keys)
             try await lab.trivet("adopt", login, "--format", "json").expect(0).says("notes.old.example")
             try await lab.trivet("apply", "--yes").expect(0)
-            try await lab.trivet("move", "notes", "--yes", "--timeout", "120").expect(0).says("notes runs")
+            let report = try await lab.trivet("move", "notes", "--rehearse", "--yes", "--format", "json").expect(0)
+                .decoded(as: RehearsedMove.self)
+            #expect(report.rehearsal.compared.contains { $0.hasSuffix("://notes.old.example/") })
+            #expect(try await old.on("kestrel", "docker ps -q").lines.count == 1)
+            let decision = try #require(report.decisions.first)
+            try await lab.trivet("move", "notes", "--accept", decision.name, "--yes", "--timeout", "120").expect(0)
+                .says("notes runs")
             #expect(try await old.on("kestrel", "docker ps -q").lines.isEmpty)
             #expect(try await lab.ask("notes.old.example", edge: "merlin").body.contains("written before"))
             try await old.on("kestrel", "curl -sS -H 'Host: notes.old.example' 127.0.0.1").says("written before")

@@ -15,15 +15,20 @@ private final class ConnectorHosts: HostAccess {
     /// Contents of files by `HOST PATH`.
     private let files = Mutex<[String: String]>([:])
     private let isCutOff: Bool
+    private let runningStack: String?
 
-    init(_ hosts: [String], isCutOff: Bool = false) {
+    init(_ hosts: [String], isCutOff: Bool = false, runningStack: String? = nil) {
+        self.runningStack = runningStack
         reachable = hosts
         self.isCutOff = isCutOff
     }
 
     var tokens: Set<String> { files.withLock { Set($0.values) } }
     func facts(of host: String) -> Facts? { nil }
-    func run(_ command: Command, on host: String) async throws -> CommandResult { CommandResult(status: 0) }
+    func run(_ command: Command, on host: String) async throws -> CommandResult {
+        let runs = command.arguments.contains("label=com.docker.stack.namespace=\(runningStack ?? "")")
+        return CommandResult(status: 0, output: runs ? "0/0\n1/1\n" : "0/0\n")
+    }
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
         #"{"host":"\#(host)","connections":\#(isCutOff ? 0 : 4)}"#
     }
@@ -144,6 +149,48 @@ private final class ConnectorHosts: HostAccess {
         #expect(try await cloudflare.control().state.records.contains { $0.content == "203.0.113.11" })
         #expect(await Self.run(Self.goal(takesOver: true), cloudflare.client()).isEmpty)
         #expect(try await !cloudflare.control().state.records.contains { $0.content == "203.0.113.11" })
+    }
+
+    /// Returns the goal of an estate with two adopted stacks, whose names still lead to the old server.
+    private static func adopting(_ cloudflare: CloudflareDouble) async throws -> TunnelGoal {
+        var goal = Self.goal()
+        for name in goal.names {
+            try await cloudflare.control(#"{"records":[{"type":"A","name":"\#(name)","content":"203.0.113.11"}]}"#)
+        }
+        goal.adoptedNames = ["site": ["weather.example"], "blog": ["www.weather.example"]]
+        return goal
+    }
+
+    private static func oldNames(_ cloudflare: CloudflareDouble) async throws -> [String] {
+        try await cloudflare.control().state.records.filter { $0.content == "203.0.113.11" }.map(\.name).sorted()
+    }
+
+    @Test func `the names of a stack that has not moved are neither a conflict nor taken over`() async throws {
+        let cloudflare = try CloudflareDouble()
+        defer { cloudflare.stop() }
+        var goal = try await Self.adopting(cloudflare)
+        #expect(await Self.refusals(goal, cloudflare.client()).isEmpty)
+        goal.takesOver = true
+        let hosts = ConnectorHosts(Self.hosts, runningStack: "site")
+        #expect(await Self.run(goal, cloudflare.client(), on: hosts).isEmpty)
+        #expect(try await Self.oldNames(cloudflare) == ["www.weather.example"])
+    }
+
+    @Test func `a move switches the names of one application, and the way back restores them`() async throws {
+        let cloudflare = try CloudflareDouble()
+        defer { cloudflare.stop() }
+        let goal = try await Self.adopting(cloudflare)
+        let api = CloudflareTunnelClient(client: cloudflare.client())
+        let names = TunnelNameSwitch(["weather.example"], goal: goal, api: api)
+        await #expect(throws: Failure.self) { _ = try await names.oldRecords() }
+        #expect(await Self.run(goal, cloudflare.client()).isEmpty)
+        let saved = try await names.oldRecords()
+        for _ in 1...2 { try await names.pointToEstate() }
+        #expect(try await Self.oldNames(cloudflare) == ["www.weather.example"])
+        #expect(try await names.oldRecords().isEmpty)
+        for _ in 1...2 { try await names.restore(saved) }
+        #expect(try await Self.oldNames(cloudflare) == goal.names)
+        #expect(try await cloudflare.control().state.records.count == 2)
     }
 
     @Test(arguments: [

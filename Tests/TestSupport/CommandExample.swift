@@ -211,7 +211,10 @@ package struct CommandExample: Sendable {
         ),
         Self(
             test: "a container moves in with its files, and the old server forwards its visitors",
-            lines: ["adopt LOGIN --format json", "move NAME --yes --timeout SECONDS", "move --finish --from LOGIN"]
+            lines: [
+                "adopt LOGIN --format json", "move NAME --rehearse --format json",
+                "move NAME --accept NAME --yes --timeout SECONDS", "move --finish --from LOGIN",
+            ]
         ),
         Self(
             test: "an old server's six applications move in through failures, and visitors lose nothing",

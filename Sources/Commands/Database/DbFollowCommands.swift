@@ -26,7 +26,7 @@ struct DbCheckCommand: AsyncParsableCommand {
 
     func run() async throws {
         let old = OldDatabase(try estate.context(assumeYes: yes), source: source)
-        let findings = try await old.findings()
+        let findings = try await old.findings(toFix: fix)
         if format == .json { try Listing.json(findings) }
         for finding in findings where format == .text {
             print(

@@ -38,10 +38,6 @@ extension Adoption.Entry: Listable {
     static let columns = ["APPLICATION", "ROUTES", "DATA", "OUTAGE", "STATE"]
 
     var cells: [String] {
-        [
-            name, routes.joined(separator: ", "), ByteCount.text(bytes), Age.text(outage),
-            obstacles.first.map { "not added: \($0)" }
-                ?? (decisions.isEmpty ? "ready" : "\(decisions.count) to decide"),
-        ]
+        [name, routes.joined(separator: ", "), ByteCount.text(bytes), Age.text(outage), state]
     }
 }

@@ -15,7 +15,7 @@ struct HostSessionCommand: AsyncParsableCommand {
 }
 
 /// Forwards requests to this host's agent.
-private struct AgentBridge: AgentGateway {
+struct AgentBridge: AgentGateway {
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws {
         if let answer = try await HostProbes.answer(request) { return try await onChunk(answer) }
         // Fail early if no agent is installed. The client would wait for its socket beyond the caller's timeout.

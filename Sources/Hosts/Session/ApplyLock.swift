@@ -23,6 +23,14 @@ package actor ApplyLock {
             ? holder : nil
     }
 
+    /// Locks this host until the process exits, for a job that must outlive the operator's session.
+    ///
+    /// - Parameter path: another lock file to use instead of the estate's.
+    package static func takeUntilExit(_ holder: LockHolder, path: String? = nil) async throws {
+        try HostFormat.refuse(above: Program.currentFormat)
+        try await ApplyLock(path: path ?? usual).take(holder)
+    }
+
     func take(_ holder: LockHolder) throws {
         guard descriptor == nil else { return }
         try HostFile.makeDirectory(HostFile.parent(of: path))

@@ -37,6 +37,23 @@ package enum EstateText {
     /// Returns the estate file with a value inserted at a key path, or nil if the key already exists or cannot be
     /// inserted.
     package static func adding(_ value: YAMLValue, at path: [String], to text: String) -> String? {
+        inserting(value, at: path, into: path.first == "database" ? expandingDatabase(in: text) : text)
+    }
+
+    /// Rewrites the short form `database: mariadb` as a mapping, so that keys can be added to it.
+    private static func expandingDatabase(in text: String) -> String {
+        guard let entry = YAMLNode.read(text)?.entries.first(where: { $0.key == "database" }),
+            let engine = entry.value.text, DatabaseEngine(rawValue: engine) != nil,
+            let start = TextPositions.index(of: entry.value.position, in: text)
+        else { return text }
+        var head = text[..<start]
+        while head.last?.isWhitespace == true { head.removeLast() }
+        let end = text.contains("\r\n") ? "\r\n" : "\n"
+        let indentation = String(repeating: " ", count: entry.position.column + 1)
+        return "\(head)\(end)\(indentation)engine: \(text[start...])"
+    }
+
+    private static func inserting(_ value: YAMLValue, at path: [String], into text: String) -> String? {
         guard let root = YAMLNode.read(text), root.position == root.entries.first?.position else { return nil }
         var parent = YAMLNode.Entry?.none
         var rest = path[...]

@@ -22,7 +22,7 @@ package struct KnownSecrets {
     }
 
     private static let labels = [
-        "password", "passwd", "pass", "pwd", "secret", "token", "key", "salt", "identified by",
+        "password", "passwd", "pass", "pwd", "_pw", "secret", "token", "key", "salt", "identified by",
     ]
     /// All forms of the secrets, longest first. They are indexed by their first two bytes, so that a single pass finds
     /// all matches.
@@ -106,8 +106,8 @@ package struct KnownSecrets {
     /// Replaces every secret with `[secret]`, for text that is only displayed.
     package func redacted(_ text: String) -> String { replacingMatches(in: text) { _ in "[secret]" } }
 
-    /// Whether the range is where a password is expected: a whole word after `-p` or `password=`, or inside
-    /// `://user:…@`.
+    /// Whether the range is where a password is expected: a whole word after `-p`, `password=` or `curl -u user:`, or
+    /// inside `://user:…@`.
     private static func isPlaceOfPassword(_ range: Range<Int>, in bytes: [UInt8]) -> Bool {
         let next = bytes[range.upperBound...].first
         if let next, next.isAlphanumeric || "-_./".utf8.contains(next) { return false }
@@ -117,6 +117,10 @@ package struct KnownSecrets {
         if next == UInt8(ascii: "@") { return gap.first == UInt8(ascii: ":") && before.containsBytes("://") }
         let word = before.splitBytes(atAnyOf: " \t[,'\"").last
         if word == "-p" { return !gap.contains(UInt8(ascii: " ")) }
+        if gap.first == UInt8(ascii: ":"), before.containsBytes("curl ") {
+            let option = before.splitBytes(atAnyOf: " \t='\"").dropLast().last
+            if option == "-u" || option == "--user" { return true }
+        }
         return !gap.isEmpty && labels.contains(where: before.hasByteSuffix)
     }
 }

@@ -10,15 +10,27 @@ extension Adoption {
         /// The application's estimated downtime during its migration, in seconds.
         package var outage: Int
         package var moves: [String]
+        /// The texts of the named decisions, and the database problems that must be fixed before the move.
         package var decisions: [String]
+        /// The decisions that `trivet move --accept` takes.
+        package var namedDecisions: [MoveDecision]
+        package var notes: [String]
         /// The reasons why the application could not be added to the estate.
         package var obstacles: [String]
 
+        /// The application's state, as `trivet adopt` lists it.
+        package var state: String {
+            if let obstacle = obstacles.first { return "not added: \(obstacle)" }
+            return decisions.isEmpty ? "ready" : "\(decisions.count) to decide"
+        }
+
+        /// Removes secrets from the texts that do not come from the move plan, which is redacted already.
         func redacted(by known: KnownSecrets) -> Entry {
             var entry = self
             entry.origin = known.redacted(origin)
             entry.moves = moves.map(known.redacted)
-            entry.decisions = decisions.map(known.redacted)
+            let fixes = decisions.dropFirst(namedDecisions.count)
+            entry.decisions = namedDecisions.map(\.text) + fixes.map(known.redacted)
             entry.obstacles = obstacles.map(known.redacted)
             return entry
         }
@@ -44,11 +56,12 @@ extension Adoption.Entry {
         bytes = sizes.map(\.bytes).reduce(databaseBytes, +)
         outage = Self.outage(of: plan, on: old, files: sizes.map(\.files).reduce(0, +), databaseBytes: databaseBytes)
         moves = Self.moves(of: application, sizes: sizes, databaseBytes: databaseBytes)
-        let findings = old.databases.findings(of: plan.databases).map { finding in
-            let remedy = finding.statement == nil ? "" : "; run `trivet db check \(login):\(finding.database) --fix`"
-            return "\(finding.object): \(finding.problem)\(remedy)"
+        let fixes = old.databases.findings(of: plan.databases).filter { $0.statement != nil }.map { finding in
+            "\(finding.object): \(finding.problem); run `trivet db check \(login):\(finding.database) --fix`"
         }
-        decisions = plan.decisions + findings
+        namedDecisions = plan.openDecisions
+        decisions = namedDecisions.map(\.text) + fixes
+        notes = plan.notes ?? []
         obstacles = application.obstacles
     }
 
@@ -69,7 +82,7 @@ extension Adoption.Entry {
         moves += application.plan.databases.map { "the database \($0): \(ByteCount.text(databaseBytes))" }
         moves += application.spec.routes.map { "the route \($0.key)" }
         moves += application.plan.images.keys.sorted().map { "the image \($0)" }
-        moves += application.jobs.map { "a job, \($0.schedule)" }
+        moves += application.jobs.map { "the cron job at \($0.place), as a job at `\($0.schedule)`" }
         return moves
     }
 }

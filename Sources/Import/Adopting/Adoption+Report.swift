@@ -4,42 +4,77 @@ import Estate
 import Planning
 
 extension Adoption {
-    /// The migration report in Markdown, which is saved as `MOVING.md`.
+    private static let heading = "# Migrating from "
+
+    /// This server's part of `MOVING.md`.
     package var report: String {
-        func list(_ title: String, _ lines: [String]) -> String {
-            lines.isEmpty ? "" : "\n\(title)\n\n" + lines.map { "- \(Self.markdown($0))\n" }.joined()
-        }
-        let parts = entries.sorted {
+        let ordered = entries.sorted {
             ($0.obstacles.count, $0.outage, $0.name) < ($1.obstacles.count, $1.outage, $1.name)
-        }.map { entry in
-            let head =
-                "\n## \(entry.name)\n\nCreated from \(Self.markdown(entry.origin)). \(ByteCount.text(entry.bytes))"
-            guard entry.obstacles.isEmpty else { return "\(head).\n" + list("Not added:", entry.obstacles) }
-            return "\(head), about \(Age.text(entry.outage)) of outage: `trivet move \(entry.name)`\n"
-                + list("Migrated automatically:", entry.moves) + list("For you to decide:", entry.decisions)
         }
-        return
-            "# Migrating from \(login)\n\nFirst run `trivet apply`, which creates the new stacks in a paused state. Then move them one at a time, in this order.\n"
-            + parts.joined() + list("## Left on the old server", rest)
+        let introduction = """
+            \(Self.heading)\(login)
+
+            First run `trivet apply`, which creates the new stacks in a paused state. Then move them one at a time, in
+            this order. An open decision stops a move before the outage. Deal with it, and then pass its name to
+            `trivet move` with `--accept`.
+
+            """
+        return introduction + ordered.map(Self.section).joined() + Self.list("## Left on the old server", rest)
+    }
+
+    /// Returns `MOVING.md` with this server's part replaced or appended. The other parts stay as they are.
+    package func report(updating existing: String) -> String {
+        let separator = "\n" + Self.heading
+        var parts = ("\n" + existing).splitBytes(at: separator, keepingEmpty: true)
+        let own = report.trimmingBytePrefix(Self.heading)
+        if let index = parts.dropFirst().firstIndex(where: { $0.splitBytes(atAnyOf: "\r\n").first == login }) {
+            parts[index] = own
+        } else {
+            parts.append(own)
+        }
+        return String(parts.joined(separator: separator).drop(while: \.isNewline))
+    }
+
+    private static func section(_ entry: Entry) -> String {
+        let head = "\n## \(entry.name)\n\nCreated from \(markdown(entry.origin)). \(ByteCount.text(entry.bytes))"
+        guard entry.obstacles.isEmpty else { return "\(head).\n" + list("Not added:", entry.obstacles) }
+        return [
+            "\(head), about \(Age.text(entry.outage)) of outage: `trivet move \(entry.name)`\n",
+            list("Migrated automatically:", entry.moves),
+            list("To fix before the move:", Array(entry.decisions.dropFirst(entry.namedDecisions.count))),
+            list("For you to decide:", entry.namedDecisions.map { "`\($0.name)`: \($0.text)" }),
+            list("Notes:", entry.notes),
+        ].joined()
+    }
+
+    private static func list(_ title: String, _ lines: [String]) -> String {
+        lines.isEmpty ? "" : "\n\(title)\n\n" + lines.map { "- \(markdown($0))\n" }.joined()
     }
 
     /// Escapes markup and control characters, because report lines contain untrusted text from the old server.
     private static func markdown(_ line: String) -> String { Escape.markdown(line.visible) }
 
+    /// Returns the size of each database whose password is in no application's settings.
+    static func unclaimedDatabases(of old: OldServer, besides all: [Application]) -> [String: Int] {
+        let claimed = Set(all.flatMap(\.logins).map(\.database))
+        return old.databases.sizes.filter { !claimed.contains($0.key) }
+    }
+
     /// Describes the databases, cron jobs and other items on the old server that belong to no application, and so are
     /// not migrated.
     func remains(of old: OldServer, besides all: [Application]) -> [String] {
         let engines = ["sshd", "apache2", "nginx", "mariadbd", "mysqld", "docker", "containerd", "systemd"]
-        var rest = old.databases.sizes.keys.sorted().filter { name in
-            !all.contains { $0.logins.contains { $0.database == name } }
-        }.map {
-            "the database \($0): no application's settings contain its password; migrate it with `trivet db follow \(login):\($0)`"
+        var rest = Self.unclaimedDatabases(of: old, besides: all).keys.sorted().map {
+            "the database \($0): no application's settings contain its password; "
+                + "migrate it with `trivet db follow \(login):\($0)`"
         }
-        rest += CronLine.all(of: old).filter { line in !all.contains { $0.plan.cron.contains(line.text) } }.map {
-            "a cron job that runs `\($0.program)`"
-        }
+        if let problem = old.databases.accessProblem { rest.append(problem) }
+        let added = entries.filter(\.obstacles.isEmpty).map(\.name)
+        let disabled = Set(all.filter { added.contains($0.name) }.flatMap(\.disabledCronPlaces))
+        rest += CronLine.all(of: old).filter { !disabled.contains($0.place) }.map(\.summary)
         rest += OldSite.all(of: old).map { $0.names[0] }.filter { name in !entries.contains { $0.routes.contains(name) }
         }.map { "the site \($0)" }
+        rest += ApacheSite.leftovers(of: old) + NginxSite.leftovers(of: old)
         rest += old.lines("host", "ports").filter { !engines.contains(where: $0.hasPrefix) }.map {
             $0.replacingBytes(" ", with: " at port ")
         }

@@ -13,6 +13,8 @@ package struct Adoption: Sendable {
     package private(set) var entries: [Entry] = []
     private(set) var rest: [String] = []
     let login: String
+    /// The keys that give a database's user the old server's character set and time zone.
+    private let databaseSettings: [String: String]
 
     package init(
         _ old: OldServer,
@@ -24,13 +26,20 @@ package struct Adoption: Sendable {
     ) {
         estateText = text
         self.login = login
+        let databases = old.databases
+        databaseSettings = databases.userSettings
         let all = Self.applications(of: old, in: estate, login: login)
         let search = KnownSecrets(all, of: old, besides: known)
+        let unclaimed = Self.unclaimedDatabases(of: old, besides: all)
         for var application in all {
             application.spec.from = login
-            Self.planDatabases(of: &application, on: old)
-            Self.noteProblems(of: &application, among: all)
-            if application.obstacles.isEmpty, estate.stack(named: application.name) == nil {
+            application.planDatabases(of: databases)
+            Self.noteProblems(of: &application, among: all, in: estate)
+            application.decideOnUnclaimedDatabases(unclaimed, login: login)
+            application.finishDecisions(hiding: search)
+            if estate.stack(named: application.name) != nil {
+                application.note("the stack is from an earlier run, so its files and moving.json were not updated")
+            } else if application.obstacles.isEmpty {
                 application.obstacles = add(application, to: estate, source, known, search)
             }
             entries.append(Entry(application, on: old, login: login).redacted(by: search))
@@ -38,28 +47,23 @@ package struct Adoption: Sendable {
         rest = remains(of: old, besides: all).map(search.redacted)
     }
 
-    private static func planDatabases(of application: inout Application, on old: OldServer) {
-        let databases = application.logins.map(\.database).unique
-        application.plan.databases = databases
-        // Skip accounts with access to other databases, because an application that stays on the old server may use
-        // them.
-        application.plan.accounts = application.logins.map(\.account).unique.filter { account in
-            old.databases.databases(of: account).isSubset(of: databases)
-        }
-    }
-
-    private static func noteProblems(of application: inout Application, among all: [Application]) {
+    private static func noteProblems(of application: inout Application, among all: [Application], in estate: Estate) {
         let others = all.filter { other in other.name != application.name && other.obstacles.isEmpty }
         application.obstacles += others.compactMap { sharedData(application, $0) }
         application.obstacles += application.plan.faults
         if application.plan.databases.count > 1 {
             application.obstacles.append(
-                "the application has several databases, but only one can be replicated at a time; move them with `trivet db load --from`"
+                "the application has several databases, but only one can be replicated at a time; "
+                    + "move them with `trivet db load --from`"
             )
         }
-        if application.plan.web.isEmpty, !application.spec.routes.isEmpty {
-            application.plan.decisions.append(
-                "the old server has no Apache or nginx site that can forward requests: update the DNS records right after the move"
+        // The move itself switches the names that the estate's tunnel serves.
+        let needsDNS = application.spec.routes.contains { estate.edge.cloudflare?.zone(of: $0.hostName) == nil }
+        if application.plan.web.isEmpty, needsDNS {
+            application.decide(
+                "dns",
+                "the old server has no Apache or nginx site that can forward requests: "
+                    + "update the DNS records right after the move"
             )
         }
     }
@@ -83,6 +87,7 @@ package struct Adoption: Sendable {
             return Application(claimName(firstLabel), site: site, root: root, of: old, in: estate)
         }
         var all = containers + sites
+        Application.assignCronJobs(of: old, to: &all)
         for index in all.indices { all[index].compareTimeZones(of: old, and: estate) }
         return all
     }
@@ -106,7 +111,8 @@ package struct Adoption: Sendable {
         }
         let shared = path ?? one.logins.map(\.database).first(where: other.logins.map(\.database).contains)
         return shared.map {
-            "the application shares \($0) with \(other.name); move both with `trivet volume copy` and `trivet db follow`"
+            "the application shares \($0) with \(other.name); "
+                + "move both with `trivet volume copy` and `trivet db follow`"
         }
     }
 
@@ -168,6 +174,7 @@ package struct Adoption: Sendable {
         text = text.flatMap { EstateText.adding(redirects: application.redirects, to: $0) }
         if let login = application.logins.first, let password {
             var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
+            for (key, value) in databaseSettings.sorted(by: <) { database[key] = .text(value) }
             database["password"] = .secret(named: password)
             text = text.flatMap {
                 EstateText.adding(.inline(database), at: ["database", "databases", login.database], to: $0)

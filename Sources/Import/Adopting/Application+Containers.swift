@@ -19,7 +19,7 @@ extension Application {
             document["services"]?[service.name] = .mapping(keys.entries.filter { !$0.value.isEmpty })
             addConfigsAndSecrets(of: service, old, &document)
             planStop(of: service)
-            addCronJobs(of: service, old)
+            accountForUnsavedFiles(of: service, old)
         }
         for folder in plan.folders {
             document.set(["volumes", String(folder.volume.dropFirst(name.count + 1))], to: .mapping([]))
@@ -30,15 +30,21 @@ extension Application {
         } else if let path = services.first?.composeFiles.first {
             origin += ", since \(path) is missing or does not match them"
             if old.files[path] != nil {
-                plan.decisions.append(
+                decide(
+                    "compose-file",
                     "\(path) is not used, because it differs from the running containers; copy `hostname`, `networks` or `logging` from it if they matter"
                 )
             }
         }
         fit(to: estate)
+        accountForUnits(starting: services, old)
+        accountForTunnel(to: services, old)
         for service in read(in: estate).stack?.services ?? [] {
-            plan.decisions += service.privileges.map {
-                "\(service.name) has a privilege: \($0); remove it unless you trust the old server"
+            for privilege in service.privileges {
+                decide(
+                    MoveDecision.name("privilege", for: "\(service.name) \(privilege)"),
+                    "\(service.name) has a privilege: \(privilege); remove it unless you trust the old server"
+                )
             }
         }
     }
@@ -73,14 +79,15 @@ extension Application {
                 if !logins.isEmpty, isDatabaseSetting {
                     value = value.replacingBytes(address, with: estate.network.service)
                 } else {
-                    plan.decisions.append(
+                    decide(
+                        MoveDecision.name("variable", for: "\(service.name) \(key)"),
                         "\(service.name): the variable \(key) refers to the old server; for mail, use a relay"
                     )
                 }
             }
             let hasPassword = logins.contains { login in login.password != login.user && words.contains(login.password)
             }
-            let isSecret = Self.isSecret(key, value) || hasPassword
+            let isSecret = OldSecrets.isSecret(key, value) || hasPassword
             values[key] = isSecret ? "${\(variable(key, holding: value))}" : Escape.dollars(value)
         }
         return .texts(values)
@@ -137,54 +144,12 @@ extension Application {
         return longestFirst.reduce(line) { line, variable in variable.hidden(in: line) }
     }
 
-    /// Returns the ports to publish. A port behind the old web server becomes a route instead.
-    private mutating func ports(of service: OldService, _ old: OldServer) -> [String] {
-        let sites = OldSite.all(of: old)
-
-        return service.ports.compactMap { port in
-            let own = sites.filter { $0.ports.first == port.published }
-            for site in own {
-                route(site, to: service.name, port: Int(port.target) ?? 80)
-                if site.ports.count > 1 || site.root != nil {
-                    plan.decisions.append(
-                        "\(site.names[0]) has other paths that \(site.server) serves or proxies elsewhere; a route sends all paths to \(service.name)"
-                    )
-                }
-            }
-            guard own.isEmpty, port.isPublic else { return nil }
-            if ![80, 443].contains(port.published) {
-                plan.decisions.append(
-                    "port \(port.published) is not forwarded from the old server, and stays closed in the estate unless you add it to `network.open`"
-                )
-            }
-            return "\(port.published):\(port.target)"
-        }.unique
-    }
-
     /// Records the containers or the Swarm service that the move must stop on the old server.
     private mutating func planStop(of service: OldService) {
         plan.containers.merge(service.containers) { first, _ in first }
         if service.isDatabase { plan.slow += service.containers.keys.sorted() }
         if let name = service.swarm["Name"].text {
             plan.services[name] = Int(service.swarm["Mode"]["Replicated"]["Replicas"].integer ?? 1)
-        }
-    }
-
-    /// Turns the cron lines that run `docker exec` in one of the service's containers into jobs.
-    private mutating func addCronJobs(of service: OldService, _ old: OldServer) {
-        for line in CronLine.all(of: old) where line.command.contains("docker exec ") {
-            let mentions = service.containers.keys.compactMap { name in line.command.firstRange(of: " \(name) ") }
-            guard let end = mentions.first?.upperBound else { continue }
-            let command = String(line.command[end...])
-            let user = CronLine.user(inExec: String(line.command[..<end]))
-            add(line, to: service.name, script: command, user: user)
-            let losesUser = user == nil && line.command[..<end].contains("-u")
-            let redirectsOutput = command.contains(where: ">|".contains) && !command.contains("/dev/null")
-            if service.isDatabase || losesUser || redirectsOutput {
-                plan.decisions.append(
-                    "the job `\(command)` runs in a container of its own, as \(user ?? "its service's user"), and without the old server's files"
-                )
-            }
         }
     }
 
@@ -201,6 +166,6 @@ extension Application {
         secrets = addition.secrets
         for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }
         redirects = addition.redirects
-        plan.decisions += addition.remarks + addition.decisions
+        for text in addition.remarks + addition.decisions { decide(MoveDecision.name("compose", for: text), text) }
     }
 }

@@ -11,8 +11,7 @@ extension Application {
     /// Returns the entries of the service's `volumes` key.
     mutating func mounts(of service: OldService, _ old: OldServer) -> [String] {
         guard service.obstacle == nil else { return [] }
-        let timeZoneFiles = ["/etc/localtime", "/etc/timezone"]
-        return service.mounts.filter { !timeZoneFiles.contains($0.target) }.compactMap { mount in
+        return service.mounts.filter { !$0.isTimeZone }.compactMap { mount in
             let isDirectory = old.size(of: mount.path) != nil
             return isDirectory ? volumeMount(mount, of: service) : fileMount(mount, of: service, old)
         }
@@ -36,7 +35,8 @@ extension Application {
         }
         let file = "\(Paths.slug(service.name))-\(files.count)-\(Paths.name(of: mount.target))"
         files[file] = content
-        plan.decisions.append(
+        decide(
+            MoveDecision.name("file", for: mount.path),
             "\(mount.path) was copied to \(file) and is mounted read-only; check it for passwords before you commit it"
         )
         return "./\(file):\(mount.target):ro"

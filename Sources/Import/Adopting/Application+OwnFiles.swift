@@ -16,7 +16,7 @@ extension Application {
         guard let wanted = normalisedServices(in: estate, running: services) else { return nil }
         // Collect the passwords, to check that none remains in the copied Compose files. One that is quoted or part of
         // a longer value may have been missed, and the files are then not reused.
-        let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
+        let passwords = services.flatMap { $0.environment.filter(OldSecrets.isSecret).values }.filter { $0.count > 8 }
         let overrides = "# Overrides for this estate.\n" + Self.overrides(services, generated, wanted).block
         for paths in [services[0].composeFiles] + ofPortainer {
             guard !paths.isEmpty, paths.allSatisfy({ old.files[$0] != nil && Self.isComposeName($0) }) else { continue }
@@ -45,8 +45,16 @@ extension Application {
             Paths.directory(of: $0.key) == Paths.directory(of: paths[0]) && $0.key.hasSuffix(".env")
         }
         for (path, text) in beside.sorted(by: <) {
-            files[Paths.name(of: path)] = FileText.variables(in: text).sorted(by: <).map { key, value in
-                Self.isSecret(key, value)
+            let variables = FileText.variables(in: text).sorted(by: <)
+            let plain = variables.filter { !$0.value.isEmpty && !OldSecrets.isSecret($0.key, $0.value) }.map(\.key)
+            if !plain.isEmpty {
+                note(
+                    "stacks/\(name)/\(Paths.name(of: path)) holds \(plain.joined(separator: ", ")) in plain text; "
+                        + "check that none is a secret before you commit the file"
+                )
+            }
+            files[Paths.name(of: path)] = variables.map { key, value in
+                OldSecrets.isSecret(key, value)
                     ? "\(key)=${\(variable(key, holding: value))}\n" : "\(key)=\(Quote.environmentValue(value))\n"
             }.joined()
         }

@@ -25,6 +25,15 @@ extension KnownSecrets {
 }
 
 extension Application {
+    /// Removes secrets from the decisions and notes, and gives each decision its final name.
+    mutating func finishDecisions(hiding known: KnownSecrets) {
+        plan.decisions = plan.decisions.map(known.redacted)
+        plan.namedDecisions = plan.namedDecisions?.map { MoveDecision(name: $0.name, text: known.redacted($0.text)) }
+        plan.namedDecisions = plan.openDecisions
+        plan.decisions = []
+        plan.notes = plan.notes?.map(known.redacted)
+    }
+
     /// Replaces the remaining passwords with placeholders in files and with variables in jobs. It is the last step
     /// before the application is written.
     mutating func extract(_ known: KnownSecrets, in estate: Estate) {
@@ -37,14 +46,15 @@ extension Application {
         }
         var jobVariables = YAMLValue.mapping([])
         for (index, job) in jobs.enumerated() {
+            var variables = job.secretVariables
             jobs[index].script = known.replacingMatches(in: job.script) { match in
                 let variable = extraction.variable(holding: match.spelling.inShell)
-                // The `JOB_` prefix avoids overwriting a service variable that has the same name but another value.
-                jobVariables.set(
-                    ["services", job.service, "environment", "JOB_\(variable)"],
-                    to: .text("${\(variable)}")
-                )
+                variables.append(variable)
                 return Quote.shellVariable("JOB_\(variable)", after: job.script.utf8.prefix(match.range.lowerBound))
+            }
+            // The `JOB_` prefix avoids overwriting a service variable that has the same name but another value.
+            for name in variables {
+                jobVariables.set(["services", job.service, "environment", "JOB_\(name)"], to: .text("${\(name)}"))
             }
         }
         // Store each crontab line that contains a password as a secret. The migration needs the exact line to find it
@@ -55,7 +65,6 @@ extension Application {
         }
         spec = extraction.spec
         secrets = extraction.secrets
-        plan.decisions = plan.decisions.map(known.redacted)
         guard !jobVariables.isEmpty else { return }
         files["jobs.trivet.yaml"] =
             "# The passwords of jobs, which run with the environment of their service.\n" + jobVariables.block

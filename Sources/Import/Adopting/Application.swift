@@ -6,14 +6,21 @@ struct Application {
     struct CronJob {
         var service: String
         var schedule: String
+        /// The file and line number of the cron job that this job replaces.
+        var place: String
         /// The command and arguments that precede `sh -c`, such as `runuser`.
-        var launcher: [String]
-        var script: String
+        var launcher: [String] = []
+        var shell = "sh"
+        var script = ""
         var user: String?
+        /// The stack's secret variables that the script reads, each with the prefix `JOB_`.
+        var secretVariables: [String] = []
+
+        var dependsOnTimeZone: Bool { schedule != "@hourly" && !schedule.hasByteSuffix(" * * * *") }
 
         func entry(in stack: String) -> YAMLValue {
             var job = YAMLValue.texts(["run": "\(stack)/\(service)", "at": schedule])
-            job["command"] = .inline(.texts(launcher + ["sh", "-c", script]))
+            job["command"] = .inline(.texts(launcher + [shell, "-c", script]))
             if let user { job["user"] = .text(user) }
             return job
         }
@@ -30,6 +37,10 @@ struct Application {
     /// Whether a proxy on the old server may restrict access to all labelled sites.
     var isBehindGuard = false
     var jobs: [CronJob] = []
+    /// The file and line number of each cron job that the move disables on the old server.
+    var disabledCronPlaces: Set<String> = []
+    /// False for a site that only serves static files, and so needs no database.
+    var runsCode = true
     /// Describes the containers, Compose files or site that the stack was created from, for the report.
     var origin = ""
     /// The reasons why the application cannot be added.
@@ -42,7 +53,18 @@ struct Application {
 
     var name: String { spec.name }
 
+    /// Whether the old web server runs the application itself, without containers.
+    var isSite: Bool { plan.containers.isEmpty && plan.services.isEmpty }
+
     var filesByEstatePath: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
+
+    /// Records a decision, which stops the move until the operator accepts it. Equal names are numbered later.
+    mutating func decide(_ name: String, _ text: String) {
+        plan.namedDecisions = (plan.namedDecisions ?? []) + [MoveDecision(name: name, text: text)]
+    }
+
+    /// Records a fact that the operator should know, but that does not stop the move.
+    mutating func note(_ text: String) { plan.notes = ((plan.notes ?? []) + [text]).unique }
 
     /// Converts the application's Compose files. Any reference to a file outside the stack's directory is an error,
     /// even an optional one.
@@ -54,15 +76,6 @@ struct Application {
             }
         }
         return ComposeReader.read(stack: spec, of: estate, files: source, secrets: secrets)
-    }
-
-    static func isSecret(_ variable: String, _ value: String) -> Bool {
-        let name = variable.uppercased()
-        guard !["", "true", "false", "yes", "no", "0", "1"].contains(value.lowercased()), !name.hasSuffix("_FILE")
-        else { return false }
-        let login = value.bytes(after: "://")?.bytes(before: "/")
-        return ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "SALT"].contains { name.contains($0) }
-            || login?.containsBytes("@") == true
     }
 
     /// Stores a value as a secret and returns the secret's name. An existing secret with the same value is reused.
@@ -99,37 +112,15 @@ struct Application {
         return short
     }
 
-    mutating func add(
-        _ line: CronLine,
-        to service: String,
-        script: String,
-        launcher: [String] = [],
-        user: String? = nil
-    ) {
-        plan.cron.append(line.text)
-        guard let schedule = line.schedule else {
-            return plan.decisions.append(
-                "`jobs:` cannot express the schedule of `\(line.text)`, so this cron job stops after the move"
-            )
-        }
-        jobs.append(CronJob(service: service, schedule: schedule, launcher: launcher, script: script, user: user))
-    }
-
-    /// Tells the operator if the jobs would run at other times than on the old server.
-    mutating func compareTimeZones(of old: OldServer, and estate: Estate) {
-        guard !jobs.isEmpty, let zone = old.lines("host", "zone").first else { return }
-        let own = estate.timezone ?? "UTC"
-        guard Paths.name(of: zone) != Paths.name(of: own) else { return }
-        plan.decisions.append("cron ran in the time zone \(zone): set `timezone: \(zone)`, or adjust the jobs' times")
-    }
-
     /// Adds routes for a site. If that would drop the site's access restrictions, it leaves the decision to the
     /// operator instead.
     mutating func route(_ site: OldSite, to service: String, port: Int, keepsRules: Bool = false) {
         plan.web = (plan.web + [site.server]).unique
         guard keepsRules || !site.restricts else {
-            return plan.decisions.append(
-                "\(site.server) restricts access to this site, but a route would be public; if that is acceptable, add `routes: { \(site.names[0]): \(service):\(port) }` before the move"
+            return decide(
+                "access",
+                "\(site.server) restricts access to this site, but a route would be public; if that is acceptable, "
+                    + "add `routes: { \(site.names[0]): \(service):\(port) }` before the move"
             )
         }
         spec.routes += site.names.map { Route(hostName: $0, service: service, port: port) }

@@ -9,7 +9,7 @@ package struct MovePlan: Sendable, Equatable, Codable {
         package var volume: String
         /// Whether the folder holds database files. If so, the migration's last sync detects changed files by checksum
         /// instead of modification time.
-        var isDatabase = false
+        package var isDatabase = false
     }
 
     package static let file = "moving.json"
@@ -30,12 +30,26 @@ package struct MovePlan: Sendable, Equatable, Codable {
     /// The names of the stack variables that hold crontab lines as secrets, because those lines contain passwords.
     var secretCron: [String]?
     /// The IDs of the images that exist only on the old server, keyed by their new names in the estate's registry.
-    var images: [String: String] = [:]
+    package var images: [String: String] = [:]
     /// The name of the image to build from the Dockerfile in the stack's directory.
     package var build: String?
+    /// The decisions without a name, as earlier releases wrote them. `openDecisions` includes them.
     package var decisions: [String] = []
+    package var namedDecisions: [MoveDecision]?
+    /// Facts that the operator should know, but that do not stop the move.
+    package var notes: [String]?
+    /// The protected and aliased URL paths in the old web server's configuration, which the rehearsal compares.
+    package var checkedPaths: [String]?
+    /// The paths of the application's access logs on the old server.
+    package var accessLogs: [String]?
 
     package init() {}
+
+    /// All decisions that the operator must accept before the cut-over. No two of them have the same name.
+    package var openDecisions: [MoveDecision] {
+        let unnamed = decisions.map { MoveDecision(name: MoveDecision.name("review", for: $0), text: $0) }
+        return MoveDecision.distinct((namedDecisions ?? []) + unnamed)
+    }
 
     /// Adds the crontab lines that are stored as secrets back to `cron`.
     package mutating func revealCron(of stack: StackSpec, secrets: [String: Secret]) {

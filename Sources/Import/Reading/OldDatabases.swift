@@ -1,7 +1,5 @@
-import Crypto
 import Escaping
 import Estate
-import Planning
 
 /// The databases, accounts and settings that were found in an old server's MariaDB or MySQL.
 package struct OldDatabases: Sendable {
@@ -9,7 +7,8 @@ package struct OldDatabases: Sendable {
     /// row's `kind`.
     private struct Row {
         enum Kind: String {
-            case server, size, user, engine, key, sequence, collation, definer, event, setting
+            case server, denied, size, user, engine, key, collation, definer, event, setting
+            case serverDefault = "default"
             case cachedSequence = "cached-sequence"
         }
 
@@ -21,11 +20,15 @@ package struct OldDatabases: Sendable {
 
     /// An object or setting that would behave differently in Galera.
     package struct Finding: Sendable, Equatable, Codable {
+        private enum CodingKeys: String, CodingKey { case database, object, problem, statement }
+
         package var database: String
         package var object: String
         package var problem: String
         /// The SQL that must run on the old server before a move, if any.
         package var statement: String?
+        /// The name under which the operator must accept the finding, or nil if it needs no decision.
+        package var decisionName: String?
     }
 
     struct Login: Hashable {
@@ -38,7 +41,6 @@ package struct OldDatabases: Sendable {
 
     /// Reported sizes are capped so that sums of them cannot overflow.
     private static let maximumBytes = 1 << 50
-    private static let maximumPasswordBytes = 128
 
     private let rows: [Row]
 
@@ -63,46 +65,62 @@ package struct OldDatabases: Sendable {
         }
     }
 
-    package func sequences(in database: String) -> [String] {
-        rows.filter { $0.kind == .sequence && $0.database == database }.map(\.object)
+    package var isMySQL: Bool { version?.containsBytes("MariaDB") == false }
+
+    /// Explains why the databases are unknown, if a database server runs but refuses root.
+    package var accessProblem: String? {
+        guard rows.contains(where: { $0.kind == .denied }) else { return nil }
+        return "the old database server refuses root, so no database was found. Add its root password to "
+            + "/root/.my.cnf on that server, and adopt it again"
+    }
+
+    /// The estate file's keys that give a database user the old server's character set and time zone.
+    var userSettings: [String: String] {
+        var settings: [String: String] = [:]
+        if let characterSet, DatabaseCharacterSet(rawValue: characterSet) != nil {
+            settings["character_set"] = characterSet
+        }
+        if let timeZone, Self.isPortable(timeZone: timeZone) { settings["timezone"] = timeZone }
+        return settings
+    }
+
+    private func serverDefault(_ name: String) -> String? {
+        rows.first { $0.kind == .serverDefault && $0.object == name && !$0.detail.isEmpty }?.detail
+    }
+
+    /// The server's character set, or nil if the estate has the same.
+    private var characterSet: String? {
+        guard let name = serverDefault("character_set"), name != "utf8mb4" else { return nil }
+        return name == "utf8" ? "utf8mb3" : name
+    }
+
+    /// The server's time zone, or nil if it is UTC.
+    private var timeZone: String? {
+        let configured = serverDefault("time_zone")
+        guard let zone = configured == "SYSTEM" ? serverDefault("system_zone") : configured else { return nil }
+        return ["UTC", "GMT", "+00:00"].contains(Paths.name(of: zone)) ? nil : zone
+    }
+
+    /// Excludes old names such as `US/Eastern` and `CET`, which Debian 13 lacks.
+    private static func isPortable(timeZone zone: String) -> Bool {
+        let regions = ["Africa", "America", "Asia", "Atlantic", "Australia", "Europe", "Indian", "Pacific"]
+        return TimeZoneReader.isOffset(zone) || TimeZoneReader.isName(zone) && regions.contains(zone.bytes(before: "/"))
     }
 
     /// Finds the database logins in an application's settings.
     ///
     /// The server stores only password hashes, so this hashes each word of the settings and looks for a match.
     func logins(in texts: [String]) -> [Login] {
-        let words = Self.words(in: texts)
-        var wordsByHash: [String: String] = [:]
-        for word in words where word.utf8.count <= Self.maximumPasswordBytes {
-            wordsByHash[Self.nativePasswordHash(of: word)] = word
-        }
+        let candidates = PasswordCandidates(in: texts)
         let sizes = sizes
-        return rows.compactMap { row in
-            guard row.kind == .user, sizes[row.database] != nil, let password = wordsByHash[row.detail] else {
-                return nil
-            }
-            let login = Login(database: row.database, account: row.object, password: password)
-            return words.contains(login.user) && words.contains(login.database) ? login : nil
+        let found = rows.compactMap { (row: Row) -> Login? in
+            let user = row.object.bytes(before: "@")
+            guard row.kind == .user, sizes[row.database] != nil, candidates.words.isSuperset(of: [user, row.database]),
+                let password = candidates.password(of: user, hash: row.detail)
+            else { return nil }
+            return Login(database: row.database, account: row.object, password: password)
         }
-    }
-
-    /// Returns the candidate passwords in configuration texts. It splits them at several sets of delimiters, because a
-    /// password may be quoted, follow `=` or be part of a URL.
-    private static func words(in texts: [String]) -> Set<String> {
-        var words = Set(texts)
-        for separators in ["'", "\"", " \t=", ":@/;&="] {
-            for text in texts {
-                words.formUnion(text.split { separators.contains($0) || $0.isNewline }.map(String.init))
-            }
-        }
-        return words
-    }
-
-    /// The hash that `mysql_native_password` stores.
-    private static func nativePasswordHash(of password: String) -> String {
-        let once = Array(Insecure.SHA1.hash(data: Array(password.utf8)))
-        let twice = Array(Insecure.SHA1.hash(data: once))
-        return "*" + Planning.Digest.hex(twice).uppercased()
+        return found.unique
     }
 
     func databases(of account: String) -> Set<String> {
@@ -113,38 +131,59 @@ package struct OldDatabases: Sendable {
         guard !databases.isEmpty else { return [] }
         // Keep the rows about the given databases, and those without a database name, which apply to the whole server.
         let relevant = rows.filter { row in row.database.isEmpty || databases.contains(row.database) }
-        return relevant.compactMap { row in
-            let name = [row.database, row.object].map(Quote.sqlName).joined(separator: ".")
-            func finding(_ problem: String, _ statement: String? = nil) -> Finding {
-                Finding(database: row.database, object: row.object, problem: problem, statement: statement)
-            }
-            switch row.kind {
-            case .engine:
-                return finding(
-                    "the storage engine \(row.detail) has no transactions, so the table cannot be dumped while it is written to",
-                    "ALTER TABLE \(name) ENGINE=InnoDB;"
-                )
-            case .key:
-                let key =
-                    row.detail == "NULL"
-                    ? "trivet_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE"
-                    : "PRIMARY KEY (\(Quote.sqlName(row.detail)))"
-                return finding("Galera needs a primary key", "ALTER TABLE \(name) ADD \(key);")
-            case .cachedSequence:
-                return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
-            case .collation:
-                return finding(
-                    "MariaDB before 11.4 lacks \(row.detail)",
-                    "ALTER TABLE \(name) CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_unicode_ci;"
-                )
-            case .definer:
-                return finding(
-                    "its definer \(row.detail) does not exist in the estate; `trivet move` and `trivet db follow` replace it with the database's user"
-                )
-            case .event: return finding("MariaDB events do not run in the estate: add a job under `jobs:` instead")
-            case .setting: return finding("the old server uses `\(row.detail)`, but the estate uses MariaDB's default")
-            case .server, .size, .user, .sequence: return nil
-            }
+        let defaults = [defaultFinding("character_set", characterSet), defaultFinding("timezone", timeZone)]
+        return (relevant.map(finding(for:)) + defaults).compactMap { $0 }
+    }
+
+    private func defaultFinding(_ key: String, _ value: String?) -> Finding? {
+        guard let value else { return nil }
+        var finding = Finding(database: "", object: key, problem: "the old server uses \(value)")
+        if userSettings[key] == nil {
+            finding.problem += ", which the estate does not offer. Set the closest `\(key)` on the database"
+            finding.decisionName = "database-\(Paths.slug(key))"
+        } else {
+            finding.problem += ", so the database needs `\(key): \(value)` in the estate file. `trivet adopt` adds that"
         }
+        return finding
+    }
+
+    private func finding(for row: Row) -> Finding? {
+        let name = [row.database, row.object].map(Quote.sqlName).joined(separator: ".")
+        var finding = Finding(database: row.database, object: row.object, problem: "")
+        switch row.kind {
+        case .engine:
+            finding.problem =
+                "the storage engine \(row.detail) has no transactions, so the table cannot be dumped while it is written to"
+            finding.statement = "ALTER TABLE \(name) ENGINE=InnoDB;"
+        case .key:
+            let key =
+                row.detail == "NULL"
+                ? "trivet_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE" : "PRIMARY KEY (\(Quote.sqlName(row.detail)))"
+            finding.problem = "Galera needs a primary key"
+            finding.statement = "ALTER TABLE \(name) ADD \(key);"
+        case .cachedSequence:
+            finding.problem = "Galera refuses a sequence with a cache"
+            finding.statement = "ALTER SEQUENCE \(name) NOCACHE;"
+        case .collation:
+            finding.problem = "MariaDB before 11.4 lacks \(row.detail)"
+            finding.statement = "ALTER TABLE \(name) CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_unicode_ci;"
+        case .definer:
+            finding.problem =
+                "its definer \(row.detail) does not exist in the estate; `trivet move` and `trivet db follow` replace it with the database's user"
+        case .event:
+            finding.problem = "MariaDB events do not run in the estate: add a job under `jobs:` instead"
+            if row.detail != "DISABLED" { finding.decisionName = MoveDecision.name("event", for: name) }
+        case .setting:
+            finding.problem = "the old server uses `\(row.detail)`, but the estate uses MariaDB's default"
+            finding.decisionName = "database-\(Paths.slug(row.object))"
+        case .server where isMySQL:
+            finding.object = "MySQL \(row.object)"
+            finding.problem =
+                "the estate runs MariaDB, which cannot replicate MySQL. The outage lasts as long as "
+                + "loading the whole database, and `--back` cannot return it"
+            finding.decisionName = "mysql"
+        case .server, .denied, .serverDefault, .size, .user: return nil
+        }
+        return finding
     }
 }

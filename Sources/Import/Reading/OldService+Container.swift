@@ -10,7 +10,7 @@ extension OldService {
         "postg", "redis", "valkey", "mongo", "mysql", "mariadb", "timescale", "pgvector",
     ]
 
-    init(container: JSONValue, image inspectedImage: JSONValue) {
+    init(container: JSONValue, image inspectedImage: JSONValue, on old: OldServer) {
         let config = container["Config"]
         let host = container["HostConfig"]
         let imageConfig = inspectedImage["Config"]
@@ -28,14 +28,16 @@ extension OldService {
         containers[containerName] = restartPolicy.isEmpty ? "no" : restartPolicy
 
         // The image is pinned by its digest, because its tag may point to another image by now.
-        let digest = Self.digest(of: reference, inspectedImage)
+        let digest = Self.digest(of: reference, inspectedImage, on: old)
         image = digest.map { digest in "\(reference.prefix { $0 != "@" })@\(digest)" } ?? reference
         let isLocal = digest == nil || ["127.", "localhost"].contains(where: reference.hasPrefix)
         localImage = isLocal ? container["Image"].text : nil
         isDatabase = isDiscourse || Self.databaseImageWords.contains { reference.contains($0) }
 
         environment = Self.environment(of: config, besides: imageConfig)
-        mounts = Self.mounts(of: container)
+        // Discourse's launcher commits its variables to the image, so `environment` does not have them.
+        discourseHostName = Self.environment(of: config, besides: .null)["DISCOURSE_HOSTNAME"]
+        mounts = Mount.all(of: container, on: old)
         ports = Self.ports(of: host)
         obstacle = Self.obstacle(in: host, mounts: mounts)
         unnamedPrivileges =
@@ -53,10 +55,17 @@ extension OldService {
         keys["stop_grace_period"] = isDatabase ? .text("10m") : config["StopTimeout"].integer.map { .text("\($0)s") }
     }
 
-    private static func digest(of text: String, _ image: JSONValue) -> String? {
+    /// Returns the digest under which a registry has the image, or nil if the image must be copied.
+    private static func digest(of text: String, _ image: JSONValue, on old: OldServer) -> String? {
         let reference = ImageReference(text)
-        let pulled = image["RepoDigests"].items.compactMap(\.text).first { $0.hasPrefix(reference.repository + "@") }
-        return reference.digest ?? pulled.flatMap { ImageReference($0).digest }
+        if let pinned = reference.digest { return pinned }
+        let names = image["RepoDigests"].items.compactMap(\.text)
+        guard let name = names.first(where: { $0.hasPrefix(reference.repository + "@") }) else { return nil }
+        let digest = ImageReference(name).digest
+        // The containerd image store, which Docker 29 uses by default, reports each image's ID as its digest, even if
+        // the image was built locally. The inventory asks the registry about those images.
+        let isUnconfirmed = digest == image["Id"].text && !old.lines("docker", "published").contains(name)
+        return isUnconfirmed ? nil : digest
     }
 
     private static func environment(of config: JSONValue, besides imageConfig: JSONValue) -> [String: String] {
@@ -66,18 +75,6 @@ extension OldService {
             let name = String(assignment.prefix { $0 != "=" })
             environment[name] = String(assignment.drop { $0 != "=" }.dropFirst())
         }
-    }
-
-    private static func mounts(of container: JSONValue) -> [Mount] {
-        let mounts = container["Mounts"].items.filter { $0["Type"] != "tmpfs" }.map { mount in
-            Mount(
-                path: mount["Source"].text ?? "",
-                volume: mount["Name"].text,
-                target: mount["Destination"].text ?? "",
-                isReadOnly: mount["RW"] == false
-            )
-        }
-        return mounts.sorted { $0.target < $1.target }
     }
 
     private static func ports(of host: JSONValue) -> [Port] {
@@ -101,6 +98,10 @@ extension OldService {
         }
         if mounts.contains(where: { $0.path.hasSuffix("docker.sock") }) {
             return "manages Docker through its socket, which is Trivet's job in the estate"
+        }
+        if let mount = mounts.first(where: \.isUnmountedOnStop) {
+            return "has a volume at \(mount.target) that Docker unmounts when the container stops, so it cannot be "
+                + "copied; mount that storage on the old server, and give the container its path"
         }
         if host["AutoRemove"] == true {
             return "is removed when it stops, so the move could not be rolled back; run it without --rm"

@@ -4,14 +4,6 @@ import Estate
 
 /// A container or Swarm service of an old server, described by the Compose keys in which it differs from its image.
 struct OldService {
-    struct Mount {
-        /// The path on the old server. It is empty if the mount is on another node.
-        var path: String
-        var volume: String?
-        var target: String
-        var isReadOnly: Bool
-    }
-
     struct Port {
         var published: Int
         /// The container port, with a suffix for protocols other than TCP, such as `80` or `53/udp`.
@@ -43,6 +35,8 @@ struct OldService {
     /// The reason why the service cannot be moved.
     var obstacle: String?
     var isDatabase = false
+    /// The forum's host name, if the service is Discourse.
+    var discourseHostName: String?
 
     static func all(of old: OldServer) -> [OldService] {
         let images = old.docker("images")
@@ -53,11 +47,11 @@ struct OldService {
         let image = { (container: JSONValue) in images.first { $0["Id"] == container["Image"] } ?? .null }
         let owner = { (container: JSONValue) in container["Config"]["Labels"]["com.docker.swarm.service.name"] }
         let standalone = running.filter { owner($0) == .null }.map { container in
-            OldService(container: container, image: image(container))
+            OldService(container: container, image: image(container), on: old)
         }
         let inSwarm = old.docker("services").map { service in
             let tasks = running.filter { owner($0) == service["Spec"]["Name"] }
-            return OldService(service: service["Spec"], tasks: tasks, image: image(tasks.first ?? .null))
+            return OldService(service: service["Spec"], tasks: tasks, image: image(tasks.first ?? .null), on: old)
         }
         return (mergingReplicas(standalone) + inSwarm).sorted { ($0.group, $0.name) < ($1.group, $1.name) }
     }
@@ -83,23 +77,14 @@ struct OldService {
     ///
     /// - Parameter tasks: the service's containers on this node, whose `docker inspect` output has more detail than the
     ///   spec.
-    private init(service spec: JSONValue, tasks: [JSONValue], image inspectedImage: JSONValue) {
+    private init(service spec: JSONValue, tasks: [JSONValue], image inspectedImage: JSONValue, on old: OldServer) {
         let task = spec["TaskTemplate"]["ContainerSpec"]
-        var container =
-            tasks.first ?? [
-                "Config": task,
-                "Mounts": .array(
-                    task["Mounts"].items.map { mount in ["Type": mount["Type"], "Destination": mount["Target"]] }
-                ),
-            ]
-        for (key, name) in [("Entrypoint", "Command"), ("Cmd", "Args"), ("WorkingDir", "Dir")] where tasks.isEmpty {
-            container["Config"][key] = task[name]
-        }
+        var container = tasks.first ?? Self.container(from: spec["TaskTemplate"])
         container["Config"]["Env"] = task["Env"]
         container["Config"]["Labels"] = .object(
             spec["Labels"].members.merging(task["Labels"].members) { _, ofTask in ofTask }
         )
-        self.init(container: container, image: inspectedImage)
+        self.init(container: container, image: inspectedImage, on: old)
         let fullName = spec["Name"].text ?? ""
         swarm = spec
         containers = [:]
@@ -117,13 +102,46 @@ struct OldService {
         let replicas = spec["Mode"]["Replicated"]["Replicas"].integer
         keys["container_name"] = nil
         keys.set(["deploy", "replicas"], to: .number("\(replicas ?? 1)"))
-        if !mounts.isEmpty, Int64(tasks.count) != replicas {
-            obstacle = obstacle ?? "has files on other nodes; adopt it from a manager that runs all its tasks"
+        if Int64(tasks.count) != replicas, let mount = mounts.first(where: { !$0.isSameOnAllNodes(of: old) }) {
+            obstacle =
+                obstacle
+                ?? "has files on other nodes, because \(mount.target) is not on shared storage that this node mounts; "
+                + "adopt it from a manager that runs all its tasks"
         }
         if replicas == nil {
             obstacle =
                 obstacle
                 ?? "runs on every node, and cannot be stopped for a move; import its Compose file with `trivet add`"
         }
+    }
+
+    /// Returns what `docker inspect` would show for a task that runs on another node.
+    private static func container(from template: JSONValue) -> JSONValue {
+        let task = template["ContainerSpec"]
+        let limits = template["Resources"]["Limits"]
+        var config = task
+        for (key, name) in [("Entrypoint", "Command"), ("Cmd", "Args"), ("WorkingDir", "Dir"), ("Tty", "TTY")] {
+            config[key] = task[name]
+        }
+        var host: JSONValue = [
+            "CapAdd": task["CapabilityAdd"], "CapDrop": task["CapabilityDrop"], "ReadonlyRootfs": task["ReadOnly"],
+            "Memory": limits["MemoryBytes"], "NanoCpus": limits["NanoCPUs"],
+        ]
+        for key in ["Init", "Sysctls", "Ulimits"] { host[key] = task[key] }
+        host["Dns"] = task["DNSConfig"]["Nameservers"]
+        host["ExtraHosts"] = .array(
+            task["Hosts"].items.flatMap { line -> [JSONValue] in
+                let words = (line.text ?? "").splitBytes(at: " ")
+                return words.dropFirst().map { JSONValue.string("\($0):\(words[0])") }
+            }
+        )
+        let mounts = task["Mounts"].items.map { mount -> JSONValue in
+            var inspected: JSONValue = ["Type": mount["Type"], "Destination": mount["Target"]]
+            inspected[mount["Type"] == "bind" ? "Source" : "Name"] = mount["Source"]
+            inspected["RW"] = .bool(mount["ReadOnly"] != true)
+            inspected["Options"] = mount["VolumeOptions"]["DriverConfig"]["Options"]
+            return inspected
+        }
+        return ["Config": config, "HostConfig": host, "Mounts": .array(mounts)]
     }
 }

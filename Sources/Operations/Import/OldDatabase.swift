@@ -1,3 +1,4 @@
+import Estate
 package import Import
 import Planning
 
@@ -24,16 +25,11 @@ package struct OldDatabase: Workflow {
     }
 
     /// Returns the database objects that would behave differently in Galera.
-    package func findings() async throws -> [OldDatabases.Finding] {
+    ///
+    /// - Parameter toFix: whether the findings will be fixed. Databases that stay behind must not be altered.
+    package func findings(toFix: Bool) async throws -> [OldDatabases.Finding] {
         let link = try await OldLink(login, context)
-        let databases = try await link.read("only_databases").databases
-        guard databases.version != nil else {
-            throw Failure(
-                .refused,
-                "cannot connect to MariaDB or MySQL as root at \(login)",
-                next: "add the database root password to /root/.my.cnf on that server"
-            )
-        }
+        let databases = try await link.readDatabases()
         if let name, databases.sizes[name] == nil {
             throw Failure.unknown("\(login) has no database", [name], among: databases.sizes.keys.sorted())
         }
@@ -43,7 +39,25 @@ package struct OldDatabase: Workflow {
                 "note: Debian 13's MariaDB has other default collations than this server, and rejects some concurrent writes with error 1020. To avoid both, set `defaults: mariadb-10` under `database` before the move."
             )
         }
-        return databases.findings(of: name.map { [$0] } ?? Array(databases.sizes.keys))
+        if let name { return databases.findings(of: [name]) }
+        let all = databases.sizes.keys.sorted()
+        let declared: [String] = link.estate.database?.databases.map(\.name) ?? []
+        let chosen = try Self.databasesToCheck(all, declared: declared, toFix: toFix, login: login)
+        let skipped = all.filter { !chosen.contains($0) }.joined(separator: ", ")
+        if !skipped.isEmpty { say("note: skipping the databases that are not in the estate file: \(skipped)") }
+        return databases.findings(of: chosen)
+    }
+
+    /// Chooses the databases that the estate file declares. Before any is adopted, a mere check covers all of them.
+    static func databasesToCheck(_ all: [String], declared: [String], toFix: Bool, login: String) throws -> [String] {
+        let adopted = all.filter { declared.contains($0) }
+        guard adopted.isEmpty else { return adopted }
+        guard toFix, !all.isEmpty else { return all }
+        throw Failure(
+            .refused,
+            "the estate file has none of the databases at \(login), so nothing was changed",
+            next: "run `trivet adopt \(login)` first, or `trivet db check \(login):DATABASE --fix`"
+        )
     }
 
     /// Runs the SQL statements that fix the findings on the old server, after a confirmation.
@@ -69,10 +83,7 @@ package struct OldDatabase: Workflow {
         link.app = "db_\(name)"
         link.plan.databases = [name]
         link.isBack = back
-        if !stop {
-            try await link.checkSequences()
-            say(MoveWarnings.whileFollowing([name]))
-        }
+        if !stop { say(MoveWarnings.whileFollowing([name])) }
         try dialogue.agree(
             "Replace all of \(name) \(back ? "at \(login)" : "here")?",
             otherwise: "nothing was changed",
@@ -80,7 +91,7 @@ package struct OldDatabase: Workflow {
         )
         // Stopping the replication must work even if the old server is gone.
         do { try await link.open(warns: !stop) } catch  where stop { say("\(error)") }
-        try await link.perform(stop ? "stop_following" : "follow_alone")
+        try await link.perform(stop ? .stopFollowing : .follow)
         if !stop {
             say("\(name) replicates until you run `trivet db follow \(source)\(back ? " --back" : "") --stop`.")
         }

@@ -3,7 +3,6 @@ import Estate
 import Hosts
 import Import
 import Planning
-import Synchronization
 import Systems
 import Workspace
 
@@ -42,12 +41,16 @@ package struct OldLink: Workflow {
         }
     }
 
+    var isRoot: Bool { settings["user"] == "root" }
+    /// The old server's host name, reduced to the characters that are safe in file and unit names.
+    var serverName: String { (settings["hostname"] ?? "").filter { $0.isLetter || $0.isNumber || ".-".contains($0) } }
+
     /// Runs a script as root on the old server, and returns its output.
     @discardableResult
     func run(_ script: String, input: String? = nil) async throws -> String {
         var command = workspace.connector.command(
             login: "ssh://\(login)",
-            script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Quote.shell(script))"
+            script: "exec \(isRoot ? "" : "sudo -n ")sh -c \(Quote.shell(script))"
         )
         command.input = input
         command.timeout = 86_400
@@ -85,15 +88,7 @@ package struct OldLink: Workflow {
         var changes =
             try await run("grep -s ' trivet-moving$' .ssh/authorized_keys || true").isEmpty
             ? ["+ \(login): an SSH key that gives \(host) root access, until `trivet move --finish`"] : []
-        if !plan.databases.isEmpty, !isBack {
-            let databases = try await read("only_databases").databases
-            try check(databases)
-            if !databases.logsChanges {
-                changes.append(
-                    "↻ \(login): MariaDB restarts once to enable its binary log, which interrupts its clients"
-                )
-            }
-        }
+        if warns, !plan.databases.isEmpty, !isBack { changes += try await databaseChanges() }
         let warnings = warns ? plan.databases.map(trustWarning) : []
         for change in changes + warnings { say("  \(change)") }
         try dialogue.agree(
@@ -101,15 +96,23 @@ package struct OldLink: Workflow {
             otherwise: "nothing was changed",
             unless: changes.isEmpty && (warnings.isEmpty || !dialogue.isInteractive)
         )
-        let key = try await perform("key", isQuiet: true).last ?? ""
-        let file = "/etc/trivet-moving/\(app).sh"
-        let script = plan.oldScript(of: app, names: estate.stack(named: app)?.exactHostNames ?? [])
-        let keys = try await run(
-            "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Quote.shell(key))",
-            input: script
+        let key = try await perform(.createKey).publicKey ?? ""
+        let admit = Command("sh", [MovePlan.oldScriptPath(of: app), "admit", key])
+        let hostKeys = try await run(
+            "\(MovePlan.oldScriptInstaller(of: app)) && \(admit)",
+            input: plan.oldScript(of: app, names: names)
         )
-        try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)
+        let access = MoveRequest.SSHLogin(
+            user: settings["user"] ?? "",
+            host: settings["hostname"] ?? "",
+            port: settings["port"] ?? "22",
+            hostKeys: hostKeys
+        )
+        try await perform(.link(access))
     }
+
+    /// The host names of the stack's routes, without wildcards.
+    var names: [String] { estate.stack(named: app)?.exactHostNames ?? [] }
 
     /// A warning for each wildcard, internal or protected route, because the old server cannot forward requests to it.
     var unforwardedNames: [String] {
@@ -150,62 +153,6 @@ package struct OldLink: Workflow {
             host: estate.hosts[0].name,
             words: Failure.tail(result.errors),
             next: "run `trivet apply`, then run the same command again"
-        )
-    }
-
-    private func check(_ databases: OldDatabases) throws {
-        for name in plan.databases {
-            guard databases.version?.contains("MariaDB") == true, databases.sizes[name] != nil else {
-                throw Failure(
-                    .refused,
-                    "\(login) has no MariaDB with the database \(name)",
-                    next:
-                        "for MySQL, stop the application, run `trivet db load \(name) --from …`, and remove the database from its \(MovePlan.file)"
-                )
-            }
-            let faults = databases.findings(of: [name]).filter { $0.statement != nil }.map {
-                "\($0.object): \($0.problem)"
-            }
-            guard faults.isEmpty else {
-                throw Failure(
-                    .refused,
-                    "the database \(name) needs changes before it can move",
-                    words: faults.joined(separator: "\n"),
-                    next: "trivet db check \(login):\(name) --fix"
-                )
-            }
-        }
-    }
-
-    /// Runs a step of the migration script on the estate's first host, and prints its output as it arrives.
-    @discardableResult
-    func perform(_ words: String..., isQuiet: Bool = false) async throws -> [String] {
-        let old = MovePlan.OldHost(
-            name: (settings["hostname"] ?? "").filter { $0.isLetter || $0.isNumber || ".-".contains($0) },
-            isRoot: settings["user"] == "root"
-        )
-        let script = Mutex<[UInt8]?>(
-            Array(
-                "{\n\(plan.hostScript(words, of: app, in: estate, old: old, isBack: isBack, timeout: timeout))\n} < /dev/null"
-                    .utf8
-            )
-        )
-        let lines = Mutex<[String]>([])
-        // The braces keep a truncated script from running. `setsid` protects it from a Ctrl-C on the host itself.
-        let command = workspace.connector.command(for: estate.hosts[0], script: "exec setsid --wait bash -s >&2")
-        let status = try await programs.feed(command, pieces: { script.withLock { $0.take() } }) { line in
-            lines.withLock { $0 = $0.suffix(20) + [line] }
-            if !isQuiet, !line.hasPrefix("next: "), !line.hasPrefix("place: ") { say(line) }
-        }
-        let said = lines.withLock { $0 }
-        guard status != 0 else { return said }
-        throw Failure(
-            .failed,
-            "the move has stopped",
-            host: estate.hosts[0].name,
-            words: isQuiet ? said.joined(separator: "\n") : nil,
-            next: said.last { $0.hasPrefix("next: ") }.map { String($0.dropFirst(6)) }
-                ?? "run the same command again to continue"
         )
     }
 }

@@ -1,4 +1,5 @@
 import Escaping
+import Estate
 import Hosts
 package import Import
 import Trust
@@ -28,12 +29,13 @@ package struct ServerAdopter: Workflow {
 
     /// Writes the adopted stacks. The estate file comes last, so that an interrupted command can be rerun.
     private func write(_ adoption: Adoption) async throws {
+        let report = adoption.report(updating: try workspace.files.read("MOVING.md") ?? "")
         let stacks = ConfinedDirectory(workspace.absolute("stacks"))
         for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }
         if !adoption.secrets.isEmpty {
             try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
         }
-        try ConfinedDirectory(workspace.directory).write(adoption.report, to: "MOVING.md")
+        try ConfinedDirectory(workspace.directory).write(report, to: "MOVING.md")
         try workspace.write(adoption.estateText)
     }
 }

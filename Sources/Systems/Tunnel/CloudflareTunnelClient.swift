@@ -27,13 +27,7 @@ package struct CloudflareTunnelClient: Sendable {
     func state(_ goal: TunnelGoal, _ hosts: any HostAccess) async -> TunnelState {
         var state = TunnelState()
         do {
-            async let zones = call(.zone, "listing the zones") { try await client.zones() }
-            state.tunnel = try await call(.tunnel, "looking up the tunnel") {
-                try await client.tunnel(named: goal.estate)
-            }
-            state.zones = Dictionary(try await zones.map { ($0.name, $0) }) { first, _ in first }
-            if let tunnel = state.tunnel { try await read(tunnel, goal, &state) }
-            try await readRecords(goal, &state)
+            state = try await tunnelAndRecords(goal)
             // Read the Cloudflare Access settings only if some host name requires or required a login. Other estates
             // then need no Access permission on their API token.
             if !goal.protected.isEmpty || state.ingress.contains(where: { $0.hostname != nil }) {
@@ -45,7 +39,31 @@ package struct CloudflareTunnelClient: Sendable {
         }
         state.unconnected = await unconnected(state, goal, hosts)
         state.strangers = await strangers(state, goal, hosts)
+        state.unmovedNames = await unmovedNames(state, goal, hosts)
         return state
+    }
+
+    func tunnelAndRecords(_ goal: TunnelGoal) async throws -> TunnelState {
+        var state = TunnelState()
+        async let zones = call(.zone, "listing the zones") { try await client.zones() }
+        state.tunnel = try await call(.tunnel, "looking up the tunnel") { try await client.tunnel(named: goal.estate) }
+        state.zones = Dictionary(try await zones.map { ($0.name, $0) }) { first, _ in first }
+        if let tunnel = state.tunnel { try await read(tunnel, goal, &state) }
+        try await readRecords(goal, &state)
+        return state
+    }
+
+    /// Returns the host names of the adopted stacks for which no Swarm manager reports a service with replicas.
+    private func unmovedNames(_ state: TunnelState, _ goal: TunnelGoal, _ hosts: any HostAccess) async -> Set<String> {
+        let pending = Set(goal.names.filter(goal.isOurs)).subtracting(state.records.map(\.name))
+        var unmoved: Set<String> = []
+        for (stack, names) in goal.adoptedNames where !pending.isDisjoint(with: names) {
+            let filter = "label=\(Labels.stack)=\(stack)"
+            let command = Command("docker", ["service", "ls", "--filter", filter, "--format", "{{.Replicas}}"])
+            let replicas = await hosts.each { try await hosts.run(command, on: $0).lines }.byHost
+            if replicas.values.joined().allSatisfy({ $0.hasPrefix("0/0") }) { unmoved.formUnion(names) }
+        }
+        return unmoved
     }
 
     private func read(_ tunnel: Cloudflare.Tunnel, _ goal: TunnelGoal, _ state: inout TunnelState) async throws {
@@ -205,7 +223,16 @@ extension CloudflareTunnelClient {
         }
     }
 
-    private func point(_ name: String, instead old: [Cloudflare.Record], _ goal: TunnelGoal, _ state: TunnelState)
+    /// Replaces the estate's DNS records for a host name with other records, in one atomic change.
+    func replaceOwnRecords(of name: String, with records: [Cloudflare.Record], _ state: TunnelState) async throws {
+        let own = state.records.filter { $0.name == name }.compactMap(\.id)
+        guard let zone = state.zone(of: name), !own.isEmpty else { return }
+        try await call(.records, "restoring the DNS records for \(name)") {
+            try await client.change(Cloudflare.RecordChanges(gone: own, new: records), of: zone.id)
+        }
+    }
+
+    func point(_ name: String, instead old: [Cloudflare.Record], _ goal: TunnelGoal, _ state: TunnelState)
         async throws
     {
         guard let zone = state.zone(of: name), let tunnel = state.tunnel else { return }

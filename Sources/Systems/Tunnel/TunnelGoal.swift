@@ -22,6 +22,8 @@ package struct TunnelGoal: Sendable, Equatable {
     package var only: Set<String>?
     /// Whether to replace existing DNS records that point elsewhere.
     package var takesOver: Bool
+    /// The host names of each stack that was adopted from an old server.
+    package var adoptedNames: [String: [String]] = [:]
     /// The estate's tunnel secrets in base64, newest first. A tunnel belongs to the estate if it has one of them.
     package var secrets: [Secret]
 
@@ -89,6 +91,8 @@ package struct TunnelState: Sendable {
     package var records: [Cloudflare.Record] = []
     /// Conflicting DNS records that this estate did not create, keyed by host name.
     package var foreign: [String: [Cloudflare.Record]] = [:]
+    /// The host names of adopted stacks that do not run in the estate yet. They must still lead to the old server.
+    package var unmovedNames: Set<String> = []
     package var networks: [Cloudflare.NetworkRoute] = []
     package var organization: Cloudflare.Organization?
     package var policies: [Cloudflare.AccessPolicy] = []

@@ -70,6 +70,7 @@ package struct TunnelStep: ClusterStep {
         let isReady = goal.only == nil || state.secretAge == 0
         for name in goal.names where isReady && goal.isOurs(name) && isActive(name, state) {
             let own = state.records.filter { $0.name == name }
+            if own.isEmpty, state.unmovedNames.contains(name) { continue }
             let foreign = state.foreign[name] ?? []
             guard foreign.isEmpty || goal.takesOver else {
                 refusals.append(Self.taken(name, foreign))

@@ -35,7 +35,9 @@ package enum TunnelSystem: System {
         ]
     }
 
-    package static func clusterStep(in design: Design) -> (any ClusterStep)? {
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? { step(in: design) }
+
+    static func step(in design: Design) -> TunnelStep? {
         guard let spec = design.estate.edge.cloudflare, let api = design.cloudflare else { return nil }
         let estate = design.estate
         var goal = TunnelGoal(
@@ -54,6 +56,9 @@ package enum TunnelSystem: System {
             secrets: design.certificates.tunnel
         )
         if !estate.privatePorts.isEmpty { goal.privatePortsNetwork = "\(estate.network.service)/32" }
+        for stack in estate.stacks where stack.from != nil {
+            goal.adoptedNames[stack.name] = stack.routes.map(\.hostName)
+        }
         return TunnelStep(goal: goal, api: CloudflareTunnelClient(client: api))
     }
 

@@ -1,0 +1,14 @@
+import ArgumentParser
+import Operations
+
+/// `trivet move-job`, started on the estate's first host by `trivet move` and `trivet db follow`.
+struct MoveJobCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "move-job",
+        abstract: "Run one step of a migration on this host.",
+        discussion: "trivet starts it over SSH; there is no need to start it by hand.",
+        shouldDisplay: false
+    )
+
+    func run() async throws { try await MoveJobProcess.run(agent: AgentBridge()) }
+}

@@ -1,0 +1,185 @@
+import EngineTypes
+import Escaping
+import Estate
+
+/// Accounts for the old server's cron jobs. Each one that concerns an application becomes a job, a decision or both.
+extension Application {
+    /// The variables that configure cron itself.
+    private static let cronSettings = ["MAILTO", "MAILFROM", "SHELL", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING"]
+
+    static func assignCronJobs(of old: OldServer, to all: inout [Application]) {
+        let usages = CronLine.all(of: old).map { CronUsage($0, on: old) }
+        let isShared = usages.map { usage in all.filter { usage.usesFiles(of: $0) }.count > 1 }
+        let running = OldService.all(of: old)
+        for index in all.indices {
+            let services = running.filter(all[index].includes)
+            for (usage, isShared) in zip(usages, isShared) {
+                all[index].account(for: usage, services: services, isShared: isShared)
+            }
+            all[index].decideOnIdenticalLines(among: usages.map(\.line))
+        }
+    }
+
+    private func includes(_ service: OldService) -> Bool {
+        plan.services[service.swarm["Name"].text ?? ""] != nil
+            || service.containers.keys.contains { plan.containers[$0] != nil }
+    }
+
+    private mutating func account(for usage: CronUsage, services: [OldService], isShared: Bool) {
+        let controlled = services.filter(usage.controls)
+        if !controlled.isEmpty {
+            addContainerJob(usage.line, services: controlled)
+        } else if isSite, !isShared, usage.usesFiles(of: self), !usage.isMaintenance(of: self) {
+            addSiteJob(usage)
+        } else if usage.reachesData(of: self) {
+            decide(
+                on: usage.line,
+                "keeps running on the old server, where it no longer sees the current data of \(name)",
+                next: "replace it with `backup:` or a job in trivet.yaml"
+            )
+        } else if usage.requests(self) {
+            decide(
+                on: usage.line,
+                "sends requests to this site, and stays on the old server",
+                next: "add it under `jobs:` before you switch that server off"
+            )
+        }
+    }
+
+    private mutating func addSiteJob(_ usage: CronUsage) {
+        let line = usage.line
+        guard var job = takeOver(line, service: "web") else { return }
+        job.launcher = ["with-database", "runuser", "-u", line.user, "--"]
+        if Paths.name(of: line.variables["SHELL"] ?? "") == "bash" { job.shell = "bash" }
+        for variable in line.variables.keys.sorted() where !Self.cronSettings.contains(variable) {
+            let text = assignment(of: variable, in: line, for: &job)
+            job.script += "export \(text); "
+        }
+        if line.usesHome { job.script += "export HOME=\(Quote.shell(line.home)); cd || exit; " }
+        job.script += line.command
+        jobs.append(job)
+
+        var missing = usage.missing(in: self)
+        if !["root", "www-data"].contains(line.user) { missing.append("the user \(line.user)") }
+        if let shell = line.variables["SHELL"], Paths.name(of: shell) != job.shell { missing.append(shell) }
+        guard !missing.isEmpty else { return }
+        decide(
+            on: line,
+            "becomes the job \(name)-\(jobs.count), whose container may lack \(missing.joined(separator: ", "))",
+            next: "adapt the job in trivet.yaml, or extend the Dockerfile"
+        )
+    }
+
+    private mutating func addContainerJob(_ line: CronLine, services: [OldService]) {
+        guard let exec = DockerExec(line.command),
+            let service = services.first(where: {
+                exec.usesCompose ? $0.name == exec.target : $0.containers[exec.target] != nil
+            })
+        else { return stopDockerJob(line) }
+        guard var job = takeOver(line, service: service.name) else { return }
+        job.user = exec.user
+        // The old server's shell expanded these variables. Docker passed none of them to the container.
+        for variable in line.variables.keys.sorted() where line.refers(to: variable) {
+            let text = assignment(of: variable, in: line, for: &job)
+            job.script += "\(text); "
+        }
+        job.script += exec.script
+        jobs.append(job)
+
+        let commands = ShellLine(exec.script).commands
+        let usesFiles = commands.flatMap(\.redirections).contains { !Paths.isWithin($0, "/dev") }
+        let usesPrograms = commands.filter { !$0.words.isEmpty }.count > 1
+        guard service.isDatabase || exec.isIncomplete || usesFiles || usesPrograms else { return }
+        let omission = exec.isIncomplete ? ", and without the options and commands before the container's name" : ""
+        decide(
+            on: line,
+            "becomes the job \(name)-\(jobs.count), which runs in a container of its own, "
+                + "without the old server's files and programs\(omission)",
+            next: service.isDatabase ? "use `backup:` instead if it makes a dump" : "check the job in trivet.yaml"
+        )
+    }
+
+    /// Handles a job such as `docker compose up -d`, which could start the old containers again after the move.
+    private mutating func stopDockerJob(_ line: CronLine) {
+        guard ShellLine.mentions("docker", in: line.expanded) || line.expanded.containsBytes("docker-compose"),
+            !line.isPeriodicScript
+        else {
+            return decide(
+                on: line,
+                "runs a script that controls the old containers, and could start them again after the move",
+                next: "remove \(name) from that script"
+            )
+        }
+        disable(line)
+        decide(
+            on: line,
+            "controls the old containers, so the move disables it",
+            next: "add a job under `jobs:` if you still need it"
+        )
+    }
+
+    /// Plans to disable a line on the old server, and returns a job without a script that replaces it.
+    ///
+    /// - Returns: nil if no job can replace the line. A decision then gives the reason.
+    private mutating func takeOver(_ line: CronLine, service: String) -> CronJob? {
+        disable(line)
+        if line.runsAtBoot {
+            decide(
+                on: line,
+                "runs at boot and is not carried over, and the move does not stop a process that it has started",
+                next: "stop that process before the move, and add it to the stack as a service"
+            )
+            return nil
+        }
+        guard let schedule = line.schedule, !line.hasInput else {
+            let feature = line.hasInput ? "the input after its `%`" : "its schedule"
+            decide(
+                on: line,
+                "is disabled by the move, and Trivet cannot convert \(feature)",
+                next: "add a job under `jobs:` if you still need it"
+            )
+            return nil
+        }
+        if let address = line.variables["MAILTO"], !address.isEmpty {
+            note("cron mailed the output of jobs to \(address), but the estate does not")
+        }
+        return CronJob(service: service, schedule: schedule, place: line.place)
+    }
+
+    /// Returns the shell assignment for a crontab's variable. A secret value comes from the job's environment.
+    private mutating func assignment(of name: String, in line: CronLine, for job: inout CronJob) -> String {
+        let value = line.variables[name] ?? ""
+        guard line.isSecret(name) else { return "\(name)=\(Quote.shell(value))" }
+        let held = variable("CRON_\(name)", holding: value)
+        job.secretVariables.append(held)
+        return "\(name)=\"${JOB_\(held)}\""
+    }
+
+    private mutating func disable(_ line: CronLine) {
+        if !plan.cron.contains(line.text) { plan.cron.append(line.text) }
+        disabledCronPlaces.insert(line.place)
+    }
+
+    /// The move finds lines by their text, so it also disables an identical line that has other variables.
+    private mutating func decideOnIdenticalLines(among lines: [CronLine]) {
+        for line in lines where plan.cron.contains(line.text) && !disabledCronPlaces.contains(line.place) {
+            decide(
+                on: line,
+                "has the same text as a job of \(name), so the move disables it too",
+                next: "append a comment to that line, and to its copy in the moving.json of its own stack"
+            )
+        }
+    }
+
+    private mutating func decide(on line: CronLine, _ problem: String, next: String) {
+        decide(MoveDecision.name("cron", for: line.place), "\(line.summary) \(problem); \(next)")
+    }
+
+    /// Adds a decision if the jobs would run at other times of day than on the old server.
+    mutating func compareTimeZones(of old: OldServer, and estate: Estate) {
+        guard jobs.contains(where: \.dependsOnTimeZone), let zone = old.lines("host", "zone").first,
+            Paths.name(of: zone) != Paths.name(of: estate.timezone ?? "UTC")
+        else { return }
+        decide("cron-timezone", "cron ran in the time zone \(zone): set `timezone: \(zone)`, or adjust the jobs' times")
+    }
+}

@@ -1,0 +1,59 @@
+# shellcheck shell=sh
+# Inspects the old server's MariaDB or MySQL with the functions of old-database.sh, and changes nothing. Each line of
+# output has a database, a kind, an object and a detail, separated by tabs. OldDatabases parses them.
+db_own="NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
+
+db_server_rows() {
+    printf '\tserver\t%s\t%s\n' "$db_version" "$(db_logs_changes)"
+    printf '\tdefault\tsystem_zone\t%s\n' "$(readlink /etc/localtime | sed 's|.*zoneinfo/||' | grep . || cat /etc/timezone)"
+    sql -e "SELECT '', 'default', 'character_set', @@character_set_server;
+        SELECT '', 'default', 'time_zone', @@global.time_zone;
+        SELECT '', 'setting', 'sql_mode', @@sql_mode FROM DUAL WHERE @@sql_mode NOT LIKE '%STRICT%';
+        SELECT '', 'setting', 'init_connect', @@init_connect FROM DUAL WHERE LENGTH(@@init_connect);
+        SELECT '', 'setting', 'lower_case_table_names', @@lower_case_table_names FROM DUAL WHERE @@lower_case_table_names"
+}
+
+# db_account_rows HASH CONDITION
+db_account_rows() {
+    sql -e "SELECT REPLACE(db, CHAR(92), ''), 'user', CONCAT(user, '@', host), $1
+        FROM mysql.db JOIN mysql.user USING (user, host) WHERE user <> '' AND $2"
+}
+
+db_object_rows() {
+    sql information_schema -e "
+        SELECT schema_name, 'size', '', COALESCE(SUM(data_length + index_length), 0)
+            FROM schemata LEFT JOIN tables ON table_schema = schema_name WHERE schema_name $db_own GROUP BY 1;
+        SELECT table_schema, 'engine', table_name, engine FROM tables
+            WHERE table_type = 'BASE TABLE' AND engine <> 'InnoDB' AND table_schema $db_own;
+        SELECT table_schema, 'key', table_name, (SELECT MAX(column_name) FROM columns c
+                WHERE c.table_schema = t.table_schema AND c.table_name = t.table_name AND extra LIKE '%auto_increment%')
+            FROM tables t WHERE table_type = 'BASE TABLE' AND table_schema $db_own
+            AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM columns WHERE column_key = 'PRI');
+        SELECT table_schema, 'collation', table_name, table_collation FROM tables
+            WHERE table_collation LIKE '%0900%' AND table_schema $db_own;
+        SELECT table_schema, 'definer', table_name, definer FROM views WHERE table_schema $db_own;
+        SELECT routine_schema, 'definer', routine_name, definer FROM routines WHERE routine_schema $db_own;
+        SELECT trigger_schema, 'definer', trigger_name, definer FROM triggers WHERE trigger_schema $db_own;
+        SELECT event_schema, 'event', event_name, status FROM events WHERE event_schema $db_own"
+}
+
+db_sequence_rows() {
+    sql --raw -e "SELECT CONCAT('SELECT ', QUOTE(table_schema), ', ''cached-sequence'', ', QUOTE(table_name), ', cache_size FROM ',
+        $(db_quoted table_schema), '.', $(db_quoted table_name), ' WHERE cache_size > 0 AND increment <> 0;')
+        FROM information_schema.tables WHERE table_type = 'SEQUENCE'" | sql
+}
+
+databases() {
+    if ! db_version=$(sql -e 'SELECT VERSION()'); then
+        if sql -e 'DO 0' 2>&1 | grep -q 'Access denied'; then printf '\tdenied\t\t\n'; fi
+        return 0
+    fi
+    db_server_rows
+    db_account_rows authentication_string 'LENGTH(authentication_string) <= 41'
+    case $db_version in
+        # Before 10.4, the hash is usually in this column.
+        *MariaDB*) db_account_rows password 'LENGTH(password)'; db_sequence_rows ;;
+        *) db_account_rows 'HEX(authentication_string)' "plugin = 'caching_sha2_password'" ;;
+    esac
+    db_object_rows
+}

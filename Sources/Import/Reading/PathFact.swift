@@ -1,0 +1,50 @@
+import Escaping
+
+/// Something that the inventory found out about a file or directory that a site uses.
+struct PathFact {
+    enum Kind: String {
+        /// The value is the path with all symbolic links resolved.
+        case real
+        /// The value is the Debian package that owns the path.
+        case package
+        /// The value is another directory of the same packaged application, such as `/etc/wordpress`.
+        case part
+        /// The value is the parent directory, which holds the code of a framework.
+        case project
+        /// The value is the parent directory, which holds settings and is not a general one such as `/var/www`.
+        case parent
+        /// The value is a file or directory next to the path, which the code includes.
+        case sibling
+        /// The source is a symbolic link that leaves the directory, and the value is its target.
+        case link
+        /// Like `link`, but the target depends on another link, so it would be a different one in a container.
+        case indirectLink = "indirect-link"
+        /// Like `link`, but the site may not read the target. A mount would lack the permissions that protect it.
+        case closedLink = "closed-link"
+        /// The value is an `.htaccess` file in a directory above the path.
+        case inheritedRules = "inherited-rules"
+        /// The source is a settings file or script, and the value is an absolute path in it.
+        case mention
+        /// The value is a script, which shows that the directory is not static.
+        case code
+        /// The value is a CGI script in a language other than Perl, PHP or shell.
+        case foreignScript = "foreign-script"
+    }
+
+    var kind: Kind
+    var value: String
+    var source: String
+}
+
+extension OldServer {
+    func facts(_ kind: PathFact.Kind, about path: String) -> [PathFact] {
+        lines("path", path).map { $0.splitBytes(at: "\t") }.filter { $0.count > 1 && $0[0] == kind.rawValue }.map {
+            PathFact(kind: kind, value: $0[1], source: $0.count > 2 ? $0[2] : path)
+        }
+    }
+
+    /// Whether the inventory found a path that a web server's configuration or a site refers to.
+    func exists(_ path: String) -> Bool {
+        ["exists", "path", "directory", "file"].contains { found[$0]?[path] != nil }
+    }
+}

@@ -1,0 +1,58 @@
+import Escaping
+package import Estate
+import Systems
+
+/// The facts from the estate file that a rehearsal needs on the host. It contains no secrets.
+package struct RehearsalPlan: Sendable, Equatable, Codable {
+    package struct Account: Sendable, Equatable, Codable {
+        package var name: String
+        package var writes: [String]
+        package var reads: [String] = []
+        package var characterSet: String?
+        package var timezone: String?
+    }
+
+    /// The routes that lead to the stack's services, with the guards that they inherit. Wildcards are left out.
+    package var routes: [Route] = []
+    /// The address at which containers expect the database.
+    package var serviceAddress = Network().service
+    package var accounts: [Account] = []
+
+    package init() {}
+
+    package init(of app: String, in estate: Estate) {
+        let rules = estate.edgeRules
+        for var route in estate.stack(named: app)?.routes ?? [] where !route.key.isWildcard {
+            route.options = rules.options(of: route.key.description)
+            if route.options.needsService { routes.append(route) }
+        }
+        serviceAddress = estate.network.service
+        accounts = (estate.database?.allUsers ?? []).map {
+            Account(
+                name: $0.name,
+                writes: $0.writes,
+                reads: $0.reads,
+                characterSet: $0.characterSet?.rawValue,
+                timezone: $0.timezone
+            )
+        }
+    }
+
+    /// Expects only that the public front pages respond without a server error.
+    package var minimalExpectations: [PageExpectation] {
+        let pages = routes.map { PageRequest(host: $0.hostName, path: $0.path + "/", source: .frontPage) }
+        return pages.filter { !isGuarded($0) }.map { PageExpectation($0, allowed: []) }
+    }
+
+    package func route(for request: PageRequest) -> Route? {
+        let key = RouteKey.receiving(host: request.host, path: request.path, among: routes.map(\.key))
+        return routes.first { $0.key == key }
+    }
+
+    /// Whether the edge demands a login or an allowed address before the request reaches the application.
+    package func isGuarded(_ request: PageRequest) -> Bool {
+        guard let options = route(for: request)?.options, options.isGuarded else { return false }
+        return options.allow != nil
+            || !(options.openPaths ?? []).contains { request.path.lowercased().hasBytePrefix($0) }
+    }
+}

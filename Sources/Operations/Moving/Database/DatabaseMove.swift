@@ -1,0 +1,155 @@
+import Escaping
+import FoundationEssentials
+import Import
+import Planning
+
+/// The database steps of a move and of `trivet db follow`. See docs/internals/database.md, "Following an old database".
+struct DatabaseMove: Sendable {
+    var sql: MoveSQL
+
+    /// The seconds that a replica may spend on one transaction while the application runs.
+    private static let warmPatience = 3600
+    private static let outagePatience = 15
+
+    init(context: MoveContext) { sql = MoveSQL(context: context) }
+
+    private var context: MoveContext { sql.context }
+    private var request: MoveRequest { context.request }
+    private var replicas: [DatabaseReplica] {
+        request.plan.databases.map { DatabaseReplica(sql: sql, database: $0, side: request.target) }
+    }
+
+    /// Estimates the disk space that the databases and their binary log take on the target.
+    func kilobytesNeeded() async throws -> Int {
+        guard !replicas.isEmpty else { return 0 }
+        let query = """
+            SELECT SUM(data_length + index_length) DIV 400 FROM information_schema.tables
+            WHERE table_schema IN (\(request.plan.databases.map(Quote.sqlString).joined(separator: ", ")))
+            """
+        let reported = Int(try await sql.value(query, on: request.source)) ?? 0
+        return min(max(0, reported), 1 << 40)
+    }
+
+    /// Copies the databases while the application runs, and keeps the copies current if the source is MariaDB.
+    func copy() async throws {
+        for replica in replicas {
+            let name = replica.database
+            guard try await canReplicate() else {
+                try await context.step("\(name): loaded") { try await transfer(of: replica).loadFromMySQL() }
+                context.say("MySQL cannot be replicated, so the outage includes loading \(name) once more.")
+                continue
+            }
+            try await context.step("\(name): loaded") { try await replica.start() }
+            try await context.step("\(name): caught up") { try await replica.catchUp(patience: Self.warmPatience) }
+        }
+    }
+
+    /// Reports how long the checksums will take during the outage.
+    func timeFinalSync() async throws {
+        for name in request.plan.databases {
+            try await context.step("\(name): final sync and comparison") {
+                let tables = try await sql.tables(of: name, on: request.source)
+                _ = try await TableComparison(sql: sql, database: name).mismatches(in: tables)
+            }
+        }
+    }
+
+    /// Catches up just before the application stops, with a new dump if the tables have changed since the copy.
+    func prepareOutage() async throws {
+        for replica in replicas where try await canReplicate() {
+            try await replica.start()
+            try await replica.catchUp(patience: Self.warmPatience)
+        }
+    }
+
+    /// Completes the copies, compares them with the source and ends the replication. Nothing may write meanwhile.
+    func finalSync() async throws {
+        for replica in replicas {
+            let tables = try await sql.tables(of: replica.database, on: request.source)
+            if let status = try await replica.status() {
+                try await replica.catchUp(patience: Self.outagePatience)
+                if let filter = ReplicationFilter(database: replica.database, status: status) {
+                    try await transfer(of: replica).loadObjects(omittedBy: filter, from: tables)
+                }
+            } else if try await canReplicate() {
+                throw Failure(.failed, "\(replica.database) is no longer replicating", next: MoveContext.again)
+            } else {
+                try await transfer(of: replica).loadFromMySQL()
+            }
+            let difference = try await TableComparison(sql: sql, database: replica.database).difference(in: tables)
+            // After a difference, this makes the next attempt start from a new dump.
+            try await replica.stop()
+            if let difference { throw difference }
+        }
+    }
+
+    func dropReplicationUsers() async throws {
+        for replica in replicas where try await canReplicate() { try await replica.dropUser() }
+    }
+
+    /// Starts the replication for `trivet db follow`.
+    func follow() async throws {
+        for name in request.plan.databases where try await !canReplicate() {
+            throw Failure(
+                .refused,
+                "\(request.server) runs MySQL, which the estate cannot replicate",
+                next: "stop the application, and run `trivet db load \(name) --from …`"
+            )
+        }
+        try await copy()
+    }
+
+    /// Ends the replication of `trivet db follow`, even if the last rows cannot be copied.
+    func stopFollowing() async throws {
+        guard let replica = replicas.first else { return }
+        let name = replica.database
+        guard let status = try await replica.status() else {
+            throw Failure(.invalid, "\(name) is not replicating in this direction", next: "add --back, or leave it out")
+        }
+        do {
+            if status["Slave_IO_Running"] != "Yes" { _ = try await replica.relay.open() }
+            try await context.step("final rows copied and verified") { try await finalSync() }
+        } catch {
+            try await replica.stop()
+            try? await replica.dropUser()
+            context.say("\(name) is no longer replicating. Its copy may lack rows, tables and sequence values.")
+            throw error
+        }
+        context.say("\(name) is no longer replicating")
+        try await replica.dropUser()
+        guard request.isBack else { return }
+        try await context.check(context.oldFunction(["resume_events", name]), "enabling the events of \(name) failed")
+    }
+
+    func refuseWhileReplicating() async throws {
+        let files = (try? FileManager.default.contentsOfDirectory(atPath: sql.settingsDirectory)) ?? []
+        guard let file = files.first(where: { $0.hasBytePrefix(DatabaseReplica.optionFilePrefix) }) else { return }
+        let name = file.trimmingBytePrefix(DatabaseReplica.optionFilePrefix).bytes(before: ".")
+        throw Failure(
+            .refused,
+            "a database is still replicating: \(name)",
+            next: "finish its move, or run `trivet db follow USER@OLD:\(name) --stop`"
+        )
+    }
+
+    func closeRelays() async throws {
+        for side in MoveSide.allCases { try await ReplicationRelay(sql: sql, replica: side).close() }
+    }
+
+    private func transfer(of replica: DatabaseReplica) -> DumpTransfer {
+        DumpTransfer(sql: sql, database: replica.database)
+    }
+
+    /// Returns false if the old server runs MySQL. Throws on the way back to it, because a dump that MySQL rejects
+    /// would already have dropped the old database.
+    private func canReplicate() async throws -> Bool {
+        if try await sql.value("SELECT VERSION()", on: .oldServer).containsBytes("MariaDB") { return true }
+        guard request.isBack else { return false }
+        throw Failure(
+            .refused,
+            "\(request.server) runs MySQL, and Trivet cannot copy a database back to it",
+            next: "pause the application, and load the output of `trivet db dump` there. Then remove the database from "
+                + "the stack's \(MovePlan.file), and run the same command again."
+        )
+    }
+}

@@ -1,0 +1,92 @@
+import Engines
+import Hosts
+import Import
+import Planning
+import Systems
+
+/// Starts an application on a throwaway copy of its data, and compares its responses with the old server's.
+///
+/// It runs on the estate's first host, after the data has been copied and the stack has been deployed paused.
+struct Rehearsal {
+    private let context: MoveContext
+    private let docker: Docker.Client
+    private let space: RehearsalSpace
+
+    init(
+        _ context: MoveContext,
+        docker: Docker.Client = Docker.Client(deadline: .seconds(60)),
+        space: RehearsalSpace? = nil
+    ) {
+        self.context = context
+        self.docker = docker
+        self.space = space ?? RehearsalSpace(context: context)
+    }
+
+    func run() async throws -> RehearsalReport {
+        let old = try await OldPages(context)
+        try await removeLeftovers()
+        let containers = RehearsalContainers(context: context, docker: docker)
+        let lease = Task { await containers.renewLeases() }
+        let outcome = await Result.of { try await rehearse(with: old, in: containers) }
+        lease.cancel()
+        let removal = await Result.of { try await removeLeftovers() }
+        let report = try outcome.get()
+        try removal.get()
+        return report
+    }
+
+    /// Removes the copy. It does nothing if there is none.
+    func removeLeftovers() async throws { try await space.remove() }
+
+    private func rehearse(with old: OldPages, in containers: RehearsalContainers) async throws -> RehearsalReport {
+        let move = context.request
+        try await space.create()
+        let models = try await containers.models()
+        let copies = try await space.copy(volumes: models.flatMap(\.mounts).compactMap(\.source))
+        let services = RehearsalServices(
+            app: move.app,
+            node: try await docker.info().swarm?.nodeID ?? "",
+            copies: copies
+        )
+        let gateway = try await containers.startGateway(services)
+        let database = RehearsalDatabase(context: context, directory: "\(space.directory)/database")
+        if !move.plan.databases.isEmpty {
+            try await context.step("rehearsal: database copied") { try await database.start(behind: gateway) }
+        }
+        let failures = try await context.step("rehearsal: containers launched") {
+            try await containers.start(models, as: services)
+        }
+        let comparison = SiteComparison(
+            plan: move.rehearsal,
+            old: { try await old.response(to: $0) },
+            copy: { try await containers.response(to: $0, through: gateway) },
+            fingerprint: { try await space.fingerprint() + database.fingerprint() }
+        )
+        if failures.isEmpty { try await waitUntilReady(old.frontPages, comparison) }
+        let logged = RequestChoice.paths(inLog: try await old.accessLog())
+        var report = try await context.step("rehearsal: pages compared") {
+            try await comparison.run(
+                frontPages: old.frontPages,
+                configured: move.plan.checkedPaths ?? [],
+                logged: logged
+            )
+        }
+        if !failures.isEmpty {
+            // A service that does not run is one difference, and not one for each of its pages.
+            report.differences = failures + report.differences.filter { $0.new != PageHead().description }
+        }
+        return report
+    }
+
+    /// Gives the application time to start. A page that still fails afterwards shows up in the comparison.
+    private func waitUntilReady(_ frontPages: [PageRequest], _ sides: SiteComparison) async throws {
+        var working: [PageRequest] = []
+        for front in frontPages where try await !sides.old(front).head.isBroken { working.append(front) }
+        let timeout = Duration.seconds(context.request.timeout)
+        try await context.time.poll(within: timeout, every: .milliseconds(500)) { () -> PollResult<Void> in
+            for front in working where try await sides.copy(front).head.isBroken { return .waiting(nil) }
+            return .done(())
+        } late: { _ in
+        }
+    }
+}

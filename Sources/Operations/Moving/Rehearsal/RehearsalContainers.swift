@@ -1,0 +1,114 @@
+import Engines
+import Escaping
+import Estate
+import Import
+import Planning
+import Systems
+
+/// Runs the containers of a throwaway copy, and sends requests to them.
+struct RehearsalContainers: Sendable {
+    /// The idle container through which the host's programs enter the copy's network.
+    struct Gateway {
+        let process: Int64
+
+        func inside(_ command: Command) -> Command {
+            var entering = command
+            entering.executable = "nsenter"
+            entering.arguments = ["-t", "\(process)", "-n", command.executable] + command.arguments
+            return entering
+        }
+    }
+
+    let context: MoveContext
+    let docker: Docker.Client
+
+    /// Returns the stack's services that take part in the rehearsal.
+    func models() async throws -> [Docker.Service] {
+        let all = try await docker.services(filters: ["label": ["\(Labels.stack)=\(context.request.app)"]])
+        return all.filter(RehearsalServices.includes)
+    }
+
+    /// Creates the network and its gateway, whose image consists of the host's `sleep` and its libraries.
+    func startGateway(_ services: RehearsalServices) async throws -> Gateway {
+        let script = #"files=$(ldd "$0" | grep -o '/[^ ]*') && tar -ch "$0" $files | docker import - "$1""#
+        let what = "creating the rehearsal's network failed"
+        let image = Command("sh", ["-c", script, RehearsalServices.gatewayProgram, RehearsalServices.gatewayImage])
+        try await context.check(image, what)
+        let network = RehearsalServices.networkArguments(around: context.request.rehearsal.serviceAddress)
+        try await context.check(Command("docker", network), what)
+        try await docker.create(service: services.gatewaySpec)
+        let problem = try await wait(for: RehearsalServices.gateway, mayEnd: false, seconds: 120)
+        let task = try await tasks(of: RehearsalServices.gateway).first(where: \.isServing)
+        guard let id = task?.status?.container?.id else {
+            throw Failure(.failed, what, words: problem, next: "check `trivet status`, then run the same command again")
+        }
+        let container: JSONValue = try await docker.get("/containers/\(id)/json")
+        return Gateway(process: container["State"]["Pid"].integer ?? 0)
+    }
+
+    /// Starts a copy of each service, and returns a difference for each one that does not run.
+    func start(_ models: [Docker.Service], as services: RehearsalServices) async throws -> [PageDifference] {
+        for model in models {
+            let spec = try await docker.spec(service: model.id)
+            try await docker.create(service: services.spec(named: Self.copyName(of: model.spec.name), like: spec))
+        }
+        var failures: [PageDifference] = []
+        for model in models {
+            let name = model.spec.name
+            let seconds = failures.isEmpty ? context.request.timeout : 1
+            if let problem = try await wait(for: Self.copyName(of: name), mayEnd: model.mayEnd, seconds: seconds) {
+                failures.append(PageDifference(.start, subject: name, old: "runs", new: problem))
+            }
+        }
+        return failures
+    }
+
+    func response(to request: PageRequest, through gateway: Gateway) async throws -> PageResponse {
+        guard let route = context.request.rehearsal.route(for: request) else { return PageResponse() }
+        // A service that restarts gets another address, so each request looks it up.
+        let name = Self.copyName(of: "\(context.request.app)_\(route.service)")
+        let all: [JSONValue] = try await docker.get("/tasks", query: docker.filters(["service": [name]]))
+        let running = all.first { $0["Status"]["State"].text == "running" }
+        guard let address = running?["NetworksAttachments"].items.first?["Addresses"].items.first?.text else {
+            return PageResponse()
+        }
+        let command = gateway.inside(request.command(container: address.bytes(before: "/"), route: route))
+        let result = try await context.check(command, "requesting \(request.url) from the rehearsal's copy failed")
+        return PageResponse(output: result.output, to: request)
+    }
+
+    /// Keeps the agent from removing the services as abandoned, until the task is cancelled.
+    func renewLeases() async {
+        var round = 0
+        while (try? await Task.sleep(for: .seconds(20))) != nil {
+            round += 1
+            // A lease outlasts several rounds, so the next round makes up for a failure.
+            let services = try? await docker.services(filters: ["label": [RehearsalServices.label]])
+            for service in services ?? [] {
+                try? await docker.setLabel(Labels.renewed, to: "\(round)", service: service.id)
+            }
+        }
+    }
+
+    /// The name contains a hash, because Swarm limits names to 63 characters.
+    private static func copyName(of service: String) -> String {
+        "\(RehearsalServices.gateway)-\(Digest.sha256(service).prefix(8))"
+    }
+
+    private func tasks(of service: String) async throws -> [Docker.Task] {
+        try await docker.tasks(filters: ["service": [service]]).newest
+    }
+
+    /// Waits until a service runs. Returns the reason if it does not.
+    private func wait(for service: String, mayEnd: Bool, seconds: Int) async throws -> String? {
+        try await context.time.poll(within: .seconds(seconds), every: .milliseconds(250)) { () -> PollResult<String?> in
+            let all = try await tasks(of: service)
+            if all.contains(where: { $0.isServing || mayEnd && $0.isComplete }) { return .done(nil) }
+            let reason = all.compactMap { $0.status?.error }.first ?? "is still starting; raise --timeout"
+            let isPulling = all.count == 1 && all[0].status?.state == .preparing
+            return .waiting(reason, isMoving: isPulling)
+        } late: { (reason: String) -> String? in
+            reason
+        }
+    }
+}

@@ -1,0 +1,175 @@
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Synchronization
+import Systems
+import TestSupport
+import Testing
+
+@testable import Import
+@testable import Operations
+
+@Suite struct RehearsalTests {
+    private let front = PageRequest(host: "a.example", path: "/", source: .frontPage)
+
+    private static func output(_ status: Int, location: String = "/") -> String {
+        Data("HTTP/1.1 \(status) X\r\nLocation: \(location)\r\n\r\n".utf8).base64EncodedString()
+    }
+
+    private func context(_ execute: @escaping @Sendable (Command) async throws -> CommandResult) -> MoveContext {
+        var context = MoveContext(request: MoveRequest(action: .rehearse, app: "a", server: "old"))
+        context.request.rehearsal.routes = [Route(hostName: "a.example", service: "web", port: 80)]
+        context.request.timeout = 1
+        context.execute = execute
+        let clock = Mutex(Duration.zero)
+        context.time = Stopwatch(now: { clock.withLock { $0 } }, sleep: { length in clock.withLock { $0 += length } })
+        return context
+    }
+
+    /// Compares two sites that are given as statuses by path. In the copy, `/counter.php` writes.
+    private func compare(old: [String: Int], new: [String: Int], configured: [String] = [], logged: [String] = [])
+        async throws -> (report: RehearsalReport, sent: [String])
+    {
+        var sent: [String] = []
+        var writes = 0
+        var plan = RehearsalPlan()
+        plan.routes = [Route(hostName: "a.example", service: "web", port: 80)]
+        let comparison = SiteComparison(
+            plan: plan,
+            old: { request in
+                sent.append(request.path)
+                return PageResponse(output: Self.output(old[request.path] ?? 404), to: request)
+            },
+            copy: { request in
+                if request.path == "/counter.php" { writes += 1 }
+                return PageResponse(output: Self.output(new[request.path] ?? 404), to: request)
+            },
+            fingerprint: { "\(writes)" }
+        )
+        let report = try await comparison.run(frontPages: [front], configured: configured, logged: logged)
+        return (report, sent)
+    }
+
+    @Test func `a members' area and a Git directory that became public are both found`() async throws {
+        let old = ["/": 200, "/members/list.txt": 401, "/server-status": 403]
+        let new = ["/": 200, "/members/list.txt": 200, "/.git/HEAD": 200]
+        let report = try await compare(old: old, new: new, configured: ["/members/list.txt"]).report
+        #expect(
+            report.differences.map(\.subject) == ["https://a.example/members/list.txt", "https://a.example/.git/HEAD"]
+        )
+        #expect(report.differences.map(\.kind) == [.opened, .opened])
+    }
+
+    @Test func `a script that writes or crashes in the copy never runs on the old server`() async throws {
+        let old = ["/": 200, "/counter.php": 200, "/list.php": 200, "/cgi/count.pl": 200, "/cron.php": 403]
+        let new = old.merging(["/cgi/count.pl": 500, "/cron.php": 200]) { $1 }
+        let logged = ["/counter.php", "/list.php", "/cgi/count.pl"]
+        let (report, sent) = try await compare(old: old, new: new, configured: ["/cron.php"], logged: logged)
+        #expect(sent.filter { old[$0] != nil } == ["/", "/list.php"])
+        #expect(report.differences.map(\.subject) == ["https://a.example/cron.php", "https://a.example/cgi/count.pl"])
+    }
+
+    @Test func `two sides that only return errors prove nothing`() async throws {
+        #expect(try await compare(old: [:], new: [:]).report.differences.map(\.kind) == [.unproven])
+        #expect(try await compare(old: ["/": 200], new: ["/": 200]).report.differences.isEmpty)
+    }
+
+    @Test func `after the cut-over a redirect to the installer fails the page check`() async throws {
+        let expected = try await compare(old: ["/": 200], new: ["/": 200]).report.expectations
+        let installer = context { _ in CommandResult(status: 0, output: Self.output(302, location: "/setup.php")) }
+        let failure = await #expect(throws: Failure.self) {
+            try await MovedPages(installer, expectations: expected).wait()
+        }
+        #expect(failure?.what.contains("302 to https://a.example/setup.php in the estate (old server: 200)") == true)
+    }
+
+    @Test func `a move without a rehearsal waits until its front page has no server error`() async throws {
+        let statuses = Mutex([302, 503, 502])
+        let starting = context { _ in
+            CommandResult(status: 0, output: Self.output(statuses.withLock { $0.popLast() } ?? 500))
+        }
+        try await MovedPages(starting, expectations: []).wait()
+        #expect(statuses.withLock { $0.isEmpty })
+    }
+
+    @Test(arguments: [true, false]) func `the old site is asked over HTTPS only if it has HTTPS`(redirects: Bool)
+        async throws
+    {
+        let old = context { command in
+            let line = command.description
+            if line.contains("hostname -I") { return CommandResult(status: 0, output: "192.0.2.1\n") }
+            if line.contains("openssl") { return CommandResult(status: 1) }
+            let status = redirects && line.contains("http://a.example/") ? 301 : 200
+            return CommandResult(status: 0, output: Self.output(status, location: "https://a.example/"))
+        }
+        let pages = try await OldPages(old).frontPages
+        #expect(pages.map(\.scheme) == [redirects ? "https" : "http"])
+        #expect(pages.map(\.visitor) == ["192.0.2.1"])
+    }
+
+    @Test func `a rehearsal that fails removes its copy`() async throws {
+        let scratch = try ScratchDirectory()
+        let docker = StubServer { _ in .json(#"{"message": "broken"}"#, status: 500) }
+        defer { docker.stop() }
+        let commands = Mutex<[String]>([])
+        let host = context { command in
+            commands.withLock { $0.append(command.description) }
+            return CommandResult(status: 0)
+        }
+        let space = RehearsalSpace(context: host, directory: scratch["copy"], changes: scratch["changes"])
+        await #expect(throws: Docker.Failure.self) {
+            try await Rehearsal(host, docker: Docker.Client(socket: docker.path), space: space).run()
+        }
+        let last = commands.withLock { Array($0.suffix(3)) }
+        #expect(last.first?.contains("ExecStopPost=-/bin/sh \(scratch["copy"])/remove.sh") == true)
+        #expect(last.last?.contains("docker service rm") == true)
+    }
+
+    @Test func `a new file counts as a write, but a cache entry does not`() async throws {
+        let scratch = try ScratchDirectory(["files/a/index.php": "", "changes/a/keep": ""])
+        let host = context { try await Shell.run($0) }
+        let space = RehearsalSpace(context: host, directory: scratch.path, changes: scratch["changes"])
+        let before = try await space.fingerprint()
+        try scratch.write(["changes/a/upper/cache/page": "x"])
+        #expect(try await space.fingerprint() == before)
+        try scratch.write(["changes/a/upper/notes": "x"])
+        #expect(try await space.fingerprint() != before)
+    }
+
+    @Test func `the application logs in to the temporary database, and its writes stay there`() async throws {
+        var host = context { try await Shell.run($0) }
+        host.request.plan.databases = ["my_site"]
+        host.request.owners = ["my_site": "site"]
+        host.request.rehearsal.accounts = [RehearsalPlan.Account(name: "site", writes: ["my_site"])]
+        let schema = """
+            CREATE DATABASE my_site; USE my_site; CREATE USER site IDENTIFIED BY 'made-up' REQUIRE X509;
+            CREATE TABLE note (n INT); INSERT INTO note VALUES (1); CREATE SEQUENCE tickets;
+            CREATE VIEW total AS SELECT SUM(n) FROM note;
+            CREATE TRIGGER doubled BEFORE INSERT ON note FOR EACH ROW SET NEW.n = 2 * NEW.n;
+            """
+        try await LocalMariaDB.with { real in
+            #expect(try await real.run(schema).succeeded)
+            try await LocalMariaDB.with { temporary in
+                let database = RehearsalDatabase(
+                    context: host,
+                    directory: temporary.directory.path,
+                    source: real.socket
+                )
+                try await database.fill()
+                let login = ["--no-defaults", "--user=site", "--password=made-up", "--database=my_site"]
+                let before = try await database.fingerprint()
+                #expect(try await temporary.run("SELECT * FROM total", as: login).lines == ["1"])
+                #expect(try await database.fingerprint() == before)
+                #expect(
+                    try await temporary.run("INSERT INTO note VALUES (2); SELECT * FROM total", as: login).lines == [
+                        "5"
+                    ]
+                )
+                #expect(try await database.fingerprint() != before)
+            }
+            #expect(try await real.run("SELECT * FROM my_site.total").lines == ["1"])
+        }
+    }
+}
