@@ -22,9 +22,8 @@ struct RequestArchive {
     /// Returns a segment's size in bytes, and a time in milliseconds by which its last request had been written.
     func facts(of segment: Int) -> (size: Int, end: Int)? {
         for path in [plain(segment), compressed(segment)] {
-            var status = stat()
-            guard unsafe stat(path, &status) == 0 else { continue }
-            return (size: status.st_size, end: (status.st_mtim.tv_sec + 2) * 1000)
+            guard let file = Inode(path) else { continue }
+            return (size: file.size, end: (file.modified + 2) * 1000)
         }
         return nil
     }

@@ -65,9 +65,8 @@ struct DbLoadCommand: AsyncParsableCommand {
         guard let file else { return .file(STDIN_FILENO, total: nil, form: .plain, name: "standard input") }
         let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw HostFile.systemFailure("opening \(file)") }
-        var status = stat()
-        let isFile = unsafe fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-        return .file(descriptor, total: isFile ? status.st_size : nil, form: .init(file: file), name: file)
+        let size = Inode(descriptor: descriptor).flatMap { $0.kind == .file ? $0.size : nil }
+        return .file(descriptor, total: size, form: .init(file: file), name: file)
     }
 
     private func password(of server: DatabaseSource, _ client: DatabaseClient) async throws -> Secret {

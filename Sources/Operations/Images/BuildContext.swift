@@ -1,6 +1,7 @@
 import Estate
 import FoundationEssentials
 import Glibc
+import Hosts
 import Planning
 import Systems
 
@@ -56,9 +57,7 @@ struct BuildContext: Sendable {
     }
 
     private mutating func add(_ path: [String], at place: String) {
-        var facts = stat()
-        guard unsafe lstat(place, &facts) == 0 else { return unreadable.append(place) }
-        let kind = facts.st_mode & S_IFMT
+        guard let status = Inode(place) else { return unreadable.append(place) }
         let isOut = rules.excludesPath(path)
         if kept.contains(place) {
             if !isOut { own.append(path.joined(separator: "/")) }
@@ -67,22 +66,22 @@ struct BuildContext: Sendable {
         var entry = ArchiveEntry(
             name: ([ImageScript.Place.context] + path).joined(separator: "/"),
             content: .directory,
-            mode: Int(facts.st_mode & 0o7777),
-            modified: facts.st_mtim.tv_sec
+            mode: status.permissions,
+            modified: status.modified
         )
-        if kind == S_IFDIR {
+        if status.kind == .directory {
             if !isOut { entries.append(entry) }
             if !isOut || rules.hasExceptions { read(path) }
             return
         }
         // Sockets, pipes and devices do not belong in an image.
-        guard !isOut, kind == S_IFREG || kind == S_IFLNK else { return }
-        if kind == S_IFLNK {
+        guard !isOut, status.kind != .other else { return }
+        if status.kind == .link {
             guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: place) else { return }
             entry.content = .link(to: target)
         } else {
             guard unsafe access(place, R_OK) == 0 else { return unreadable.append(place) }
-            entry.content = .file(at: place, size: facts.st_size)
+            entry.content = .file(at: place, size: status.size)
         }
         sizes[path[0], default: 0] += entry.size
         entries.append(entry)
