@@ -73,30 +73,57 @@ let compactLinking: [LinkerSetting] = [
     )
 ]
 
+/// A library of Apple's that only other libraries use. Its version is pinned too, so that a commit determines its build.
+struct IndirectLibrary {
+    let name: String
+    let version: Version
+    let product: String
+
+    var pin: Package.Dependency { .package(url: "https://github.com/apple/\(name).git", exact: version) }
+
+    /// SwiftPM warns about a package that no target names. This dependency names it, but never applies on Linux.
+    var mention: Target.Dependency { .product(name: product, package: name, condition: .when(platforms: [.wasi])) }
+}
+
+let indirectLibraries = [
+    IndirectLibrary(name: "swift-algorithms", version: "1.2.1", product: "Algorithms"),
+    IndirectLibrary(name: "swift-async-algorithms", version: "1.1.4", product: "AsyncAlgorithms"),
+    IndirectLibrary(name: "swift-atomics", version: "1.3.0", product: "Atomics"),
+    IndirectLibrary(name: "swift-collections", version: "1.6.0", product: "Collections"),
+    IndirectLibrary(name: "swift-configuration", version: "1.4.0", product: "Configuration"),
+    IndirectLibrary(name: "swift-distributed-tracing", version: "1.7.3", product: "Tracing"),
+    IndirectLibrary(name: "swift-http-structured-headers", version: "1.7.0", product: "RawStructuredFieldValues"),
+    IndirectLibrary(name: "swift-metrics", version: "2.13.0", product: "Metrics"),
+    IndirectLibrary(name: "swift-nio-http2", version: "1.46.0", product: "NIOHTTP2"),
+    IndirectLibrary(name: "swift-nio-transport-services", version: "1.28.0", product: "NIOTransportServices"),
+    IndirectLibrary(name: "swift-numerics", version: "1.1.1", product: "RealModule"),
+    IndirectLibrary(name: "swift-service-context", version: "1.5.1", product: "ServiceContextModule"),
+]
+
 let package = Package(
     name: "trivet",
     products: [.executable(name: "trivet", targets: ["trivet"])],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.0"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.0"),
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
-        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.0"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
-        .package(url: "https://github.com/apple/swift-system", from: "1.8.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0", traits: []),
-        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
-        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.0", traits: []),
-    ],
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
+        .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
+        .package(url: "https://github.com/apple/swift-crypto", exact: "4.5.2"),
+        .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0"),
+        .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
+        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
+        .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1", traits: []),
+        .package(url: "https://github.com/swift-server/async-http-client", exact: "1.37.0"),
+        .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2", traits: []),
+    ] + indirectLibraries.map(\.pin),
     // A module may depend only on modules that come after it in this list.
     targets: [
         .executableTarget(
             name: "trivet",
-            dependencies: ["Commands"],
+            dependencies: ["Commands"] + indirectLibraries.map(\.mention),
             swiftSettings: settings,
             linkerSettings: compactLinking
         ),
@@ -160,6 +187,7 @@ let package = Package(
             // Runtime exclusivity checks take a quarter of the router's instructions. The unit tests still run with them.
             options: [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
         ),
+        .target(name: "CProgram", exclude: ["README.md"]),
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CSQLite", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
@@ -195,8 +223,9 @@ let package = Package(
         module(
             "Hosts",
             [
-                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CLinux", subprocess, system,
-                crypto,
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CLinux", "CProgram",
+                subprocess,
+                system, crypto,
             ],
             files: ["Session/bootstrap.sh"]
         ),

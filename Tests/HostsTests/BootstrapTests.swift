@@ -17,7 +17,7 @@ struct BootstrapTests {
         try Data("the one that runs".utf8).write(to: URL(filePath: "\(place)/trivet"))
         try Data(new.utf8).write(to: URL(filePath: "\(place)/new"))
         let digest = try await Shell.check(Command("sha256sum", ["\(place)/new"])).output.prefix(64)
-        var script = Bootstrap.script(digest: String(digest))
+        var script = Bootstrap.script(digests: [.own: String(digest)])
         for directory in ["/usr/local/bin", "/var/lib/trivet", "/run"] { script.replace(directory, with: place) }
         func run(_ input: String) async throws -> CommandResult {
             try await Shell.run(Command("sh", ["-c", script], input: input))

@@ -29,7 +29,7 @@ import Timeouts
             #expect(
                 Connector(directory: "/none").command(for: host, script: "").arguments.contains("ConnectTimeout=20")
             )
-            #expect(Bootstrap.script(digest: "0").contains("TIMEOUT_FACTOR=4\n"))
+            #expect(Bootstrap.script(digests: [:]).contains("TIMEOUT_FACTOR=4\n"))
         }
     }
 }

@@ -4,13 +4,13 @@ import Foundation
 import Hosts
 import Planning
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 import Trust
 import Workspace
 
 @testable import Operations
+@testable import Systems
 
 struct ServerAccountTests {
     /// An estate, and Hetzner's stand-in without machines.
@@ -140,6 +140,27 @@ struct ServerAccountTests {
         #expect(renamed.plan.obstacles == [.renamed(host: "falcon", from: "h1", words: "its server is h1.tern")])
         #expect(renamed.orders.isEmpty)
         #expect(renamed.notes.isEmpty)
+    }
+
+    @Test func `an ARM server is ordered only with its program, its own image and no x86 neighbour`() async throws {
+        let fixture = try await Fixture(hosts: 2)
+        var catalogue = try await fixture.account.cloud.catalogue()
+        catalogue.images = [.amd64: CloudCatalogue.PreparedImage(id: "7", disk: 1)]
+        var estate = fixture.account.estate
+        var spec = fixture.account.spec
+        spec.type = "cax11"
+        func plan(supporting processors: [Processor]) -> ServerPlan {
+            catalogue.supportedProcessors = processors
+            return ServerPlan(estate, spec, hosts: estate.hosts, servers: [], catalogue: catalogue, known: [])
+        }
+        #expect(plan(supporting: [.amd64]).plan.obstacles.count == 2)
+        #expect(plan(supporting: [.amd64, .arm64]).orders.map(\.image) == ["debian-13", "debian-13"])
+        #expect(try ServerPlan.imageOrder(estate, spec, catalogue).server.type == "cax11")
+        #expect(try ServerPlan.imageOrder(estate, fixture.account.spec, catalogue).server.type == "cx23")
+
+        estate.hosts[1].server?.type = "cx43"
+        let mixed = plan(supporting: [.amd64, .arm64]).plan.obstacles.map(\.what)
+        #expect(mixed == ["the processor of a cx43 is amd64, but that of the estate's cax11 is arm64"])
     }
 
     @Test func `a write that meets a fault at Hetzner is repeated only after a pause`() async throws {

@@ -1,5 +1,6 @@
 import Estate
 import Planning
+import Platform
 import Systems
 import Testing
 
@@ -12,6 +13,12 @@ import Testing
         var design = Fixtures.design(estate)
         design.facts["a"]?.kernelHasCeph = hasCeph
         design.facts["a"]?.kernelAllowsTracing = allowsTracing
+        return design
+    }
+
+    private func onARM(_ design: Design) -> Design {
+        var design = design
+        design.facts["a"]?.architecture = "arm64"
         return design
     }
 
@@ -70,6 +77,29 @@ import Testing
 
     @Test func `the kernel's client is refused on a kernel without one`() throws {
         #expect(obstacles(try design("client: kernel", hasCeph: false, allowsTracing: false)).count == 1)
+    }
+
+    @Test(arguments: ["bookworm", "trixie"]) func `only x86 hosts install ceph-fuse`(release: String) {
+        let x86 = Set(AllSystems.packages(for: release, on: .amd64))
+        #expect(x86.subtracting(AllSystems.packages(for: release, on: .arm64)) == ["ceph-fuse"])
+    }
+
+    @Test func `an ARM host mounts with the kernel's client`() throws {
+        let guarded = onARM(try design(""))
+        let unguarded = onARM(try design("fsync_guard: off", allowsTracing: false))
+        for design in [guarded, unguarded] {
+            #expect(try mount(design).type == "ceph")
+            #expect(obstacles(design).isEmpty)
+        }
+    }
+
+    @Test func `an ARM host that would need ceph-fuse is refused in the plan`() throws {
+        let designs = [
+            try design("client: fuse"), try design("", hasCeph: false), try design("", allowsTracing: false),
+        ]
+        for design in designs.map(onARM) {
+            #expect(obstacles(design).map { $0.what.hasSuffix("Debian has no ceph-fuse for arm64") } == [true])
+        }
     }
 
     @Test func `the guard restarts without limit`() throws {

@@ -41,6 +41,7 @@ package struct CommandExample: Sendable {
             test: "the examples for the estate and its reports succeed",
             lines: [
                 "status --format json", "storage --format json", "jobs --format json", "alerts list --format json",
+                "version --format json",
                 "events --limit 1 --format json", "init --name weather-watch", "check --format json",
                 "requests --status 2xx --path / --since 1h --until 1s --limit 5 --format json", "requests --summary",
                 "check --show site", "check --notes", "metrics up --since 1h --step 10m --format json",

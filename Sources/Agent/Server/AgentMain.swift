@@ -16,7 +16,7 @@ package enum AgentMain {
     }
 
     /// Runs the agent until it receives SIGTERM or SIGINT.
-    package static func run(settingsPath: String, version: String = "0.1.0") async throws {
+    package static func run(settingsPath: String, version: String) async throws {
         // Keep the agent's files private: its socket, its journal and the saved routing table.
         umask(0o077)
         // One event loop is enough. A thread per core would only waste memory.

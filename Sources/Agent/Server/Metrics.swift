@@ -1,6 +1,7 @@
 import AgentAPI
 import Engines
 import FoundationEssentials
+import Glibc
 import Hummingbird
 import Synchronization
 import Systems
@@ -95,6 +96,6 @@ struct Metrics: Sendable {
 
     static func residentMemory() -> Int? {
         let pages = HostFacts.text("/proc/self/statm")?.split(separator: " ").dropFirst().first.flatMap { Int($0) }
-        return pages.map { $0 * 4096 }
+        return pages.map { $0 * Int(getpagesize()) }
     }
 }

@@ -1,5 +1,6 @@
 import Agent
 import ArgumentParser
+import Hosts
 import Systems
 
 /// `trivet agent`, started by systemd on every host.
@@ -19,5 +20,5 @@ struct AgentCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Read the settings from this file.", valueName: "file"), completion: .file())
     var settings = HostPaths.agentSettings
 
-    func run() async throws { try await AgentMain.run(settingsPath: settings, version: Version.current) }
+    func run() async throws { try await AgentMain.run(settingsPath: settings, version: TrivetVersion.current.number) }
 }

@@ -1,5 +1,6 @@
 package import ArgumentParser
 import Glibc
+import Hosts
 import Planning
 
 /// `trivet`, the root of all commands.
@@ -20,7 +21,7 @@ package struct TrivetCommand: AsyncParsableCommand {
               trivet apply                show the plan, confirm and apply it
               trivet status               show health and fault tolerance
             """,
-        version: Version.current,
+        version: TrivetVersion.current.number,
         groupedSubcommands: [
             CommandGroup(
                 name: "Setup",
@@ -28,6 +29,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                     InitCommand.self, AddCommand.self, CheckCommand.self, PlanCommand.self, ApplyCommand.self,
                     DeployCommand.self,
                     ImageCommand.self, SecretCommand.self, TrustCommand.self, AuthorityCommand.self, EdgeCommand.self,
+                    VersionCommand.self,
                 ]
             ),
             CommandGroup(
@@ -60,6 +62,7 @@ package struct TrivetCommand: AsyncParsableCommand {
 
     /// Runs the command line and ends the process with its exit code.
     package static func enter() async {
+        CrashReport.enable()
         BrokenPipes.watch()
         do {
             let command = try read(CommandLineArguments.ordered(Array(CommandLine.arguments.dropFirst())))

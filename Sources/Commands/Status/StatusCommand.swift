@@ -1,6 +1,7 @@
 import ArgumentParser
 import EngineTypes
 import Estate
+import Hosts
 import Operations
 import Platform
 import Systems
@@ -52,7 +53,8 @@ enum StatusText {
         var parts = ["\(status.estate): \(verdict)"]
         parts += status.verdict.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
         var shown = Set(status.verdict.problems)
-        let warnings: [String] = status.notes + closed.map(\.text) + status.missingSafeguards
+        let versions = status.versionNotes(operatorVersion: TrivetVersion.current.number)
+        let warnings: [String] = status.notes + versions + closed.map(\.text) + status.missingSafeguards
         let notes = warnings.filter { shown.insert($0).inserted }
         parts += notes.map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
         parts += next(status).map { "  next: \($0)" }

@@ -118,8 +118,12 @@ enum Bootstrap {
     static let noSudo = "trivet-no-sudo"
     static let copyFailed = "trivet-copy-failed"
 
-    static func script(digest: String) -> String {
-        ShellFile(PackageResources.bootstrap_sh)
-            .script("serve", values: ["DIGEST": digest, "TIMEOUT_FACTOR": "\(TimeoutFactor.current)"])
+    /// - Parameter digests: the SHA-256 of the program for each processor that the operator's machine can serve.
+    static func script(digests: [Processor: String]) -> String {
+        let values: KeyValuePairs<String, String> = [
+            "DIGEST_AMD64": digests[.amd64] ?? "", "DIGEST_ARM64": digests[.arm64] ?? "",
+            "TIMEOUT_FACTOR": "\(TimeoutFactor.current)",
+        ]
+        return ShellFile(PackageResources.bootstrap_sh).script("serve", values: values)
     }
 }

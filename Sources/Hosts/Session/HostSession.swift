@@ -23,13 +23,15 @@ package final class HostSession: Sendable {
 
     package let host: Host
     let connector: Connector
+    private let programs: HostPrograms
     private let state = Mutex(State.opening(waiting: nil))
     private let pending = Mutex(PendingRequests())
     private let queue: AsyncStream<[UInt8]>
     private let enqueue: AsyncStream<[UInt8]>.Continuation
 
-    package init(host: Host, connector: Connector) {
+    package init(host: Host, connector: Connector, programs: HostPrograms = .installed) {
         self.host = host
+        self.programs = programs
         self.connector = connector
         (queue, enqueue) = AsyncStream.makeStream()
     }
@@ -136,8 +138,9 @@ package final class HostSession: Sendable {
     }
 
     private func connect() async throws {
-        let digest = try OwnBinary.digest()
-        let command = connector.command(for: host, script: Bootstrap.script(digest: digest))
+        var digests: [Processor: String] = [:]
+        for processor in programs.processors { digests[processor] = try programs.digest(for: processor) }
+        let command = connector.command(for: host, script: Bootstrap.script(digests: digests))
         var options = PlatformOptions()
         // Give ssh its own process group, so that Ctrl-C reaches only Trivet.
         options.processGroupID = 0
@@ -157,9 +160,9 @@ package final class HostSession: Sendable {
                     }
                     return nil
                 }
-                group.addTask {
+                group.addTask { [digests] in
                     try await self.exchangeFrames(
-                        digest,
+                        digests,
                         process.standardInputWriter,
                         ByteReader(process.standardOutput),
                         sshOutput
@@ -182,7 +185,7 @@ package final class HostSession: Sendable {
     ///
     /// - Returns: the failure, or nil if the session ended normally or the exit status of `ssh` gives the reason.
     private func exchangeFrames(
-        _ digest: String,
+        _ digests: [Processor: String],
         _ writer: StandardInputWriter,
         _ source: ByteReader,
         _ sshOutput: OutputTail
@@ -190,7 +193,11 @@ package final class HostSession: Sendable {
         async throws -> Failure?
     {
         var reader = source
-        if let failure = try await performHandshake(digest, writer, &reader, sshOutput) { return failure }
+        if let failure = try await performHandshake(digests, writer, &reader, sshOutput) {
+            // The host's side waits for input, and would keep the connection open.
+            try? await writer.finish()
+            return failure
+        }
         guard case .open = state.withLock({ $0 }) else { return nil }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -216,7 +223,7 @@ package final class HostSession: Sendable {
     }
 
     private func performHandshake(
-        _ digest: String,
+        _ digests: [Processor: String],
         _ writer: StandardInputWriter,
         _ reader: inout ByteReader,
         _ sshOutput: OutputTail
@@ -231,10 +238,12 @@ package final class HostSession: Sendable {
                 sshOutput.add(line)
                 continue
             }
-            if words[1] == digest {
+            let processor: Processor
+            do { processor = try programs.processor(ofMachine: words[2]) } catch { return error.on(host.name) }
+            if words[1] == digests[processor] {
                 _ = try await writer.write("keep 0\n")
             } else {
-                let binary = try OwnBinary.content()
+                let binary = try programs.content(for: processor)
                 _ = try await writer.write("send \(binary.count)\n")
                 _ = try await writer.write(binary)
             }
@@ -257,10 +266,22 @@ package final class HostSession: Sendable {
         let reply: Numbered<SessionReply> = try Frame.decode(body)
         switch reply.message {
         case .failed(let failure): return failure.on(host.name)
-        case .facts(let facts): markOpen(facts)
+        case .facts(let facts):
+            guard facts.trivetVersion == TrivetVersion.current.number else { return otherVersion(in: facts) }
+            markOpen(facts)
         default: return cannotRun("the host has a different version of Trivet")
         }
         return nil
+    }
+
+    /// The failure for an installation whose programs for the two processors come from different builds.
+    private func otherVersion(in facts: Facts) -> Failure {
+        Failure(
+            .refused,
+            "the program for this host is version \(facts.trivetVersion ?? "0.1.0"), and the one that runs here is \(TrivetVersion.current.number)",
+            host: host.name,
+            next: "reinstall Trivet's package, or remove the outdated file from \(programs.libraryDirectory)"
+        )
     }
 
     private func cannotRun(_ words: String) -> Failure {
@@ -269,8 +290,7 @@ package final class HostSession: Sendable {
             "trivet could not be copied to the host, or does not run there",
             host: host.name,
             words: words,
-            next:
-                "check that /usr/local/bin has 200 MB free, and that the host runs Debian 12 or 13 on the same CPU architecture as this machine"
+            next: "check that /usr/local/bin has 200 MB free, and that the host runs 64-bit Debian 12 or 13"
         )
     }
 

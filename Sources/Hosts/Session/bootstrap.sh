@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# The handshake of a new connection. It receives the Trivet binary with the SHA-256 DIGEST if the host lacks it. The
-# upload is stored next to the installed binary until an apply installs it. A binary that cannot run here is rejected at
-# once.
+# The handshake of a new connection. It receives the Trivet binary if the host lacks it. DIGEST_AMD64 and DIGEST_ARM64
+# are the SHA-256 of the binary for each processor. The upload is stored next to the installed binary until an apply
+# installs it. A binary that cannot run here is rejected at once.
 
 # digest PROGRAM CACHE: prints the SHA-256 of PROGRAM, cached by size, modification time and inode.
 digest() {
@@ -17,7 +17,7 @@ digest() {
 take() {
   new="$bin.$$" said="/run/trivet-copy.$$"
   if ! { head -c "$1" > "$new" && chmod 755 "$new" && sync "$new" &&
-    [ "$(sha256sum "$new" | cut -d' ' -f1)" = "$DIGEST" ] && "$new" --version > /dev/null && mv -f "$new" "$bin"; } 2> "$said"; then
+    [ "$(sha256sum "$new" | cut -d' ' -f1)" = "$wanted" ] && "$new" --version > /dev/null && mv -f "$new" "$bin"; } 2> "$said"; then
     rm -f "$new"
     echo "trivet-copy-failed $(tr '\n' ' ' < "$said")"
     rm -f "$said"
@@ -27,13 +27,15 @@ take() {
 }
 
 serve() {
+  machine=$(uname -m)
+  if [ "$machine" = aarch64 ]; then wanted=$DIGEST_ARM64; else wanted=$DIGEST_AMD64; fi
   bin=/usr/local/bin/trivet
   have=$(digest "$bin" /var/lib/trivet/binary)
-  if [ "$have" != "$DIGEST" ]; then
+  if [ "$have" != "$wanted" ]; then
     bin="$bin.next"
     have=$(digest "$bin" /var/lib/trivet/binary.next)
   fi
-  echo "trivet-have $have $(uname -m)"
+  echo "trivet-have $have $machine"
   read -r verb size || exit 0
   [ "$verb" != send ] || take "$size"
   [ "$verb" != quit ] || exit 0

@@ -1,3 +1,4 @@
+import Planning
 import Platform
 import Systems
 
@@ -30,7 +31,7 @@ package struct BaseSystem: Sendable, Equatable, Codable {
     ]
 
     /// All packages that Trivet may install, so that `trivet apply` downloads nothing, plus `curl` for the tests.
-    package var packages: [String] { AllSystems.packages(for: release.rawValue) + ["curl"] }
+    package var packages: [String] { AllSystems.packages(for: release.rawValue, on: .own) + ["curl"] }
 
     /// The name of the cache directory. It includes a hash of the build scripts and packages, so changes cause a
     /// rebuild.

@@ -50,11 +50,12 @@ package struct Survey: Sendable {
         await addStacks(try await stacks, in: design, to: &plan, &blueprint, hosts)
         let skipsStacks = plan.unseen.count > hostFailures
         add(await outlooks, to: &plan, skipsStacks: skipsStacks)
-        plan.obstacles += AllSystems.obstacles(to: plan, in: design)
+        let differences = HostDifferences(design)
+        plan.obstacles += differences.obstacles + AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
         let rules = await RuleCheck.run(design, on: hosts)
         plan.obstacles += rules.failures
-        let warnings = await networkWarnings(about: plan, in: design, hosts)
+        let warnings = await networkWarnings(about: plan, in: design, hosts) + differences.warnings
         let all: [String] =
             warnings + rules.warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
         plan.warnings = all.isEmpty ? nil : all

@@ -22,7 +22,7 @@ extension ServerAccount {
         guard let server = try await find() else {
             throw Failure(.failed, "\(order.server.name) is gone", next: "run the same command again")
         }
-        let script = ServersSystem.preparingImage(AllSystems.packages(for: spec.release))
+        let script = ServersSystem.preparingImage(AllSystems.packages(for: spec.release, on: order.processor))
         try await runLongScript(
             command(on: server, script),
             "installing the packages",

@@ -64,7 +64,10 @@ package struct Facts: Sendable, Equatable, Codable {
     package var cephMonitors: [String] = []
     /// Debian's code name, such as `trixie`.
     package var release: String
+    /// Debian's name for the processor, such as `amd64`.
     package var architecture: String
+    /// The version of the program that serves the session.
+    package var trivetVersion: String?
     package var interfaces: [Interface]
     /// The names of the interfaces that have a default route.
     package var outward: [String]
@@ -117,6 +120,8 @@ package struct Facts: Sendable, Equatable, Codable {
     package var isClientTheHostItself: Bool {
         client.map { $0 == "::1" || $0.hasPrefix("127.") || interface(with: $0) != nil } ?? false
     }
+
+    package var processor: Processor? { Processor(rawValue: architecture) }
 
     /// The ports that the firewall keeps open for SSH. Port 22 is always among them.
     package var sshPorts: [Int] { [22] + otherSSHPorts }

@@ -1,16 +1,16 @@
 import Estate
-import Planning
+package import Planning
 import Systems
 
 extension AllSystems {
     /// Returns every package that Trivet may install on a Debian release, found by computing the desired state of a
     /// sample estate.
-    package static func packages(for release: String) -> [String] {
+    package static func packages(for release: String, on processor: Processor) -> [String] {
         let hosts = (1...3).map { number in
             Host(name: "h\(number)", ssh: .local, address: "10.0.0.\(number)", disks: ["/dev/vdb"])
         }
         let facts = hosts.map { host in
-            var facts = Facts(hostname: host.name, release: release)
+            var facts = Facts(hostname: host.name, release: release, architecture: processor.rawValue)
             facts.kernelHasAppArmor = true
             return (host.name, facts)
         }

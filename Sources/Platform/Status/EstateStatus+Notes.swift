@@ -15,4 +15,13 @@ extension EstateStatus {
             "Ceph is \(Int(fullness * 100)) % full; at the current rate it will stop accepting writes on \(DayFormat.day(day))"
         ]
     }
+
+    /// Returns a warning for each version that hosts run instead of the operator's.
+    package func versionNotes(operatorVersion: String) -> [String] {
+        Set(hosts.compactMap(\.agent)).subtracting([operatorVersion]).sorted().map { version in
+            let names = hosts.filter { $0.agent == version }.map(\.name)
+            return "\(names.joined(separator: ", ")) \(names.count == 1 ? "runs" : "run") Trivet \(version), and this "
+                + "machine has \(operatorVersion). `trivet apply` installs this machine's version on the hosts."
+        }
+    }
 }

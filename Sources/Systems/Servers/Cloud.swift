@@ -1,4 +1,5 @@
 package import Estate
+package import Planning
 
 /// A cloud provider that supplies one estate's servers. Implementations keep no state, so every call is safe to repeat
 /// after an interruption.
@@ -143,6 +144,7 @@ package struct CloudCatalogue: Sendable {
     package struct Offer: Sendable {
         package var type: String
         package var location: String
+        var processor: Processor
         var cores: Int
         /// The memory size, in gigabytes. `disk` uses the same unit.
         var memory: Int
@@ -156,6 +158,7 @@ package struct CloudCatalogue: Sendable {
         package init(
             type: String,
             location: String,
+            processor: Processor,
             cores: Int,
             memory: Int,
             disk: Int,
@@ -166,6 +169,7 @@ package struct CloudCatalogue: Sendable {
         ) {
             self.type = type
             self.location = location
+            self.processor = processor
             self.cores = cores
             self.memory = memory
             self.disk = disk
@@ -176,7 +180,6 @@ package struct CloudCatalogue: Sendable {
         }
     }
 
-    /// The server types whose CPU architecture matches this Trivet binary.
     package var offers: [Offer]
     var currency: String
     var gigabytePrice: Double = 0
@@ -184,8 +187,10 @@ package struct CloudCatalogue: Sendable {
     /// The network zone of each location. A private network reaches only the locations of one zone.
     var zones: [String: String] = [:]
     var addressPrices: [String: Double] = [:]
-    /// The newest snapshot from which the estate's servers can be created, and the disk size that it needs.
-    var image: PreparedImage?
+    /// For each processor, the newest snapshot from which the estate's servers can be created.
+    var images: [Processor: PreparedImage]
+    /// The processors for which this installation of Trivet has a program.
+    var supportedProcessors: [Processor]
 
     package init(
         offers: [Offer],
@@ -194,7 +199,8 @@ package struct CloudCatalogue: Sendable {
         imageGigabytePrice: Double = 0,
         zones: [String: String] = [:],
         addressPrices: [String: Double] = [:],
-        image: PreparedImage? = nil
+        images: [Processor: PreparedImage] = [:],
+        supportedProcessors: [Processor]
     ) {
         self.offers = offers
         self.currency = currency
@@ -202,12 +208,16 @@ package struct CloudCatalogue: Sendable {
         self.imageGigabytePrice = imageGigabytePrice
         self.zones = zones
         self.addressPrices = addressPrices
-        self.image = image
+        self.images = images
+        self.supportedProcessors = supportedProcessors
     }
 
     package func offer(_ type: String, at location: String) -> Offer? {
         offers.first { $0.type == type && $0.location == location }
     }
+
+    /// Returns the processor of a server type. An unknown type counts as having the processor of this machine.
+    func processor(of type: String) -> Processor { offers.first { $0.type == type }?.processor ?? .own }
 
     package func price(of offer: Offer?, gigabytes: Int) -> Double {
         (offer.map { $0.price + (addressPrices[$0.location] ?? 0) } ?? 0) + Double(gigabytes) * gigabytePrice
@@ -239,7 +249,8 @@ package struct CloudCatalogue: Sendable {
         let wanted = offer(type, at: location)
         let like = offers.first { $0.type == type }
         guard wanted?.isAvailable != true else { return nil }
-        let fitting = offers.filter { $0.isAvailable && $0.cores >= like?.cores ?? 0 && $0.memory >= like?.memory ?? 4 }
+        let available = offers.filter { $0.isAvailable && $0.processor == processor(of: type) }
+        let fitting = available.filter { $0.cores >= like?.cores ?? 0 && $0.memory >= like?.memory ?? 4 }
             .sorted { $0.price < $1.price }
         let others =
             fitting.filter { $0.location == location }.prefix(3).map {
@@ -250,7 +261,7 @@ package struct CloudCatalogue: Sendable {
             }
         return Unavailability(
             what: wanted == nil
-                ? "\(location) has no server type \(type) for the CPU architecture of this Trivet binary"
+                ? "\(location) has no server type \(type)"
                 : "\(type) is \(wanted?.isRetired == true ? "no longer sold" : "sold out") in \(location)",
             next: others.isEmpty
                 ? "check `type` and `location`, or try again later; no alternative is available"

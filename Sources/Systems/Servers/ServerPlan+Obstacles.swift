@@ -60,6 +60,31 @@ extension ServerPlan {
         )
     }
 
+    /// Rejects a server whose processor Trivet could not use, before it is billed.
+    static func wrongProcessor(
+        of order: ProvisioningRequest,
+        beside servers: [CloudServer],
+        _ earlier: [ProvisioningRequest],
+        _ catalogue: CloudCatalogue
+    ) -> Failure? {
+        let processor = catalogue.processor(of: order.type)
+        guard catalogue.supportedProcessors.contains(processor) else {
+            return Failure(
+                .refused,
+                "the processor of a \(order.type) is \(processor), and this installation of Trivet supports only \(Processor.own)",
+                next: "choose another `type`, or install a release package of Trivet, which supports both processors"
+            )
+        }
+        let types = servers.filter { $0.isOwn && $0.host != nil }.map(\.type) + earlier.map(\.type)
+        let other = catalogue.offers.first { types.contains($0.type) && $0.processor != processor }
+        guard let other else { return nil }
+        return Failure(
+            .refused,
+            "the processor of a \(order.type) is \(processor), but that of the estate's \(other.type) is \(other.processor)",
+            next: "choose a `type` with \(other.processor), so that every container can run on every host"
+        )
+    }
+
     /// Rejects a server in a different network zone, which would be billed but could not join the private network.
     static func otherZone(
         of order: ProvisioningRequest,

@@ -48,6 +48,7 @@ package struct ServerPlan: Sendable {
             )
             if server == nil {
                 let smallType = allowsLowMemory ? nil : Self.lowMemory(of: offer, for: host, of: estate)
+                obstacle = obstacle ?? Self.wrongProcessor(of: order, beside: servers, orders, catalogue)
                 obstacle = obstacle ?? Self.otherZone(of: order, than: servers, orders, catalogue) ?? smallType
             }
             if let obstacle {
@@ -92,7 +93,7 @@ package struct ServerPlan: Sendable {
             order.network = ProvisioningRequest.PrivateNetwork(range: range, address: host.address)
         }
         let offer = catalogue.offer(order.type, at: order.location)
-        if let image = catalogue.image, image.disk <= (offer?.disk ?? 0) { order.image = image.id }
+        if let offer, let image = catalogue.images[offer.processor], image.disk <= offer.disk { order.image = image.id }
         return order
     }
 
@@ -146,6 +147,7 @@ package struct ServerPlan: Sendable {
 
     package struct ServerImageRequest: Sendable {
         package var server: ProvisioningRequest
+        package var processor: Processor
         package var summary: String
     }
 
@@ -154,7 +156,10 @@ package struct ServerPlan: Sendable {
     package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws
         -> ServerImageRequest
     {
-        let available = catalogue.offers.filter { offer in offer.isAvailable && offer.location == cloud.location }
+        let processor = catalogue.processor(of: cloud.type)
+        let available = catalogue.offers.filter { offer in
+            offer.isAvailable && offer.location == cloud.location && offer.processor == processor
+        }
         guard let offer = available.min(by: { ($0.disk, $0.price) < ($1.disk, $1.price) }) else {
             throw Failure(
                 .refused,
@@ -169,6 +174,7 @@ package struct ServerPlan: Sendable {
                 location: offer.location,
                 image: cloud.image
             ),
+            processor: processor,
             summary:
                 "a \(offer.type) for a few minutes, and a snapshot of it for about \(catalogue.text(estimatedImageGigabytes * catalogue.imageGigabytePrice)) a month"
         )

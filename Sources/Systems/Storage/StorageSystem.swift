@@ -25,6 +25,8 @@ package enum StorageSystem: System {
             network: estate.network.privateRange,
             memory: design.facts[host.name]?.memoryBytes ?? 0
         )
+        let hasFuse = design.facts[host.name]?.canInstallCephFuse ?? true
+        let packages = held.filter { hasFuse || $0 != "ceph-fuse" }
         return [
             .directory(Directory("/etc/ceph")),
             .directory(Directory(noModules)),
@@ -36,7 +38,7 @@ package enum StorageSystem: System {
                 let text = unit == "ceph-osd@" ? daemon + relink + ownDisk : daemon
                 return .file(File("/etc/systemd/system/\(unit).service.d/trivet.conf", SealedText(text)))
             } + [
-                .packages(Packages("storage", held, held: held))
+                .packages(Packages("storage", packages, held: packages))
             ] + targets.map { .unit(Unit("\($0).target")) }
     }
 

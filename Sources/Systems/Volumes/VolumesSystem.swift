@@ -17,9 +17,13 @@ package enum VolumesSystem: System {
         mount(on: host, in: design) + VolumeDriver.resources(for: host, in: design)
     }
 
-    /// Refuses `client: kernel` on a host that cannot run it, before its working mount is stopped.
+    /// Refuses a CephFS client that the host cannot run, before its working mount is stopped.
     package static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure? {
-        guard design.estate.storage.client == .kernel, let facts = design.facts[host.name] else { return nil }
+        guard let facts = design.facts[host.name] else { return nil }
+        guard facts.canInstallCephFuse else {
+            return obstacleWithoutFuse(to: step, design.estate.storage, facts)?.on(host.name)
+        }
+        guard design.estate.storage.client == .kernel else { return nil }
         if step.resource.kind == Mount.kind, !facts.kernelHasCeph {
             return Failure(
                 .refused,
@@ -35,6 +39,30 @@ package enum VolumesSystem: System {
             "the host's kernel cannot run the fsync guard",
             host: host.name,
             next: FsyncGuard.alternatives
+        )
+    }
+
+    /// Refuses an ARM host that cannot use the kernel's client, because it has no other.
+    private static func obstacleWithoutFuse(to step: Plan.Step, _ storage: StorageSpec, _ facts: Facts) -> Failure? {
+        if step.resource.kind == Mount.kind, storage.client == .fuse {
+            return Failure(
+                .refused,
+                "`storage.client` is `fuse`, but Debian has no ceph-fuse for arm64",
+                next: "remove `client` under `storage:` in the estate file"
+            )
+        }
+        if step.resource.kind == Mount.kind, !facts.kernelHasCeph {
+            return Failure(
+                .refused,
+                "the host's kernel has no CephFS client, and Debian has no ceph-fuse for arm64",
+                next: "boot Debian's standard kernel, from the package linux-image-arm64"
+            )
+        }
+        guard step.resource == FsyncGuard.unitID, facts.kernelHasCeph, !facts.kernelAllowsTracing else { return nil }
+        return Failure(
+            .refused,
+            "the host's kernel cannot run the fsync guard, and Debian has no ceph-fuse for arm64",
+            next: "use Debian 13's standard kernel, or set `fsync_guard: off` under `storage:`, which risks lost writes"
         )
     }
 

@@ -1,15 +1,11 @@
 import Engines
 import Estate
 import FoundationEssentials
+import Hosts
+import Planning
 package import Systems
 
 extension HetznerCloud {
-    #if arch(arm64)
-    private static let architecture: JSONValue = "arm"
-    #else
-    private static let architecture: JSONValue = "x86"
-    #endif
-
     /// The query that selects the resources of this estate.
     var own: [(String, String)] { [("label_selector", "trivet=\(estate)")] }
 
@@ -27,14 +23,12 @@ extension HetznerCloud {
             // One child task sends these three requests in turn.
             async let (types, images, locations) = (client.list("server_types"), images(), client.list("locations"))
             let pricing = try await client.call(.get, "/pricing")["pricing"]
-            let offers = try await types.filter { $0["architecture"] == Self.architecture }.flatMap(Self.offers)
+            let offers = try await types.flatMap(Self.offers)
             let zones = try await locations.reduce(into: [String: String]()) { zones, location in
                 zones[location["name"].text ?? ""] = location["network_zone"].text
             }
             let addresses = pricing["primary_ips"].items.first { $0["type"] == "ipv4" }?["prices"].items ?? []
-            let newestImage = try await images.filter { Hetzner.Status(of: $0) == .available }.max { left, right in
-                (left["created"].text ?? "") < (right["created"].text ?? "")
-            }
+            let prepared = Self.newestImages(among: try await images)
             return CloudCatalogue(
                 offers: offers,
                 currency: pricing["currency"].text ?? "",
@@ -44,16 +38,35 @@ extension HetznerCloud {
                 addressPrices: addresses.reduce(into: [:]) { prices, address in
                     prices[address["location"].text ?? ""] = address["price_monthly"].grossPrice
                 },
-                image: newestImage.map { image in
-                    CloudCatalogue.PreparedImage(id: image.id, disk: image["disk_size"].clampedInt)
-                }
+                images: prepared,
+                supportedProcessors: HostPrograms.installed.processors
             )
+        }
+    }
+
+    private static func newestImages(among images: [JSONValue]) -> [Processor: CloudCatalogue.PreparedImage] {
+        let available = images.filter { Hetzner.Status(of: $0) == .available }
+        var newest: [Processor: CloudCatalogue.PreparedImage] = [:]
+        for image in available.sorted(by: { ($0["created"].text ?? "") < ($1["created"].text ?? "") }) {
+            guard let processor = processor(of: image) else { continue }
+            newest[processor] = CloudCatalogue.PreparedImage(id: image.id, disk: image["disk_size"].clampedInt)
+        }
+        return newest
+    }
+
+    /// Returns the processor of a server type or an image, or nil if Trivet does not know it.
+    private static func processor(of resource: JSONValue) -> Processor? {
+        switch resource["architecture"].text {
+        case "x86": .amd64
+        case "arm": .arm64
+        default: nil
         }
     }
 
     /// Returns a server type's offer for each location. The API may list a retired type as available, so this also
     /// checks the retirement date.
     private static func offers(of type: JSONValue) -> [CloudCatalogue.Offer] {
+        guard let processor = processor(of: type) else { return [] }
         let dateLength = "YYYY-MM-DD".count
         let today = Date().ISO8601Format().prefix(dateLength)
         return type["prices"].items.map { price in
@@ -63,6 +76,7 @@ extension HetznerCloud {
             return CloudCatalogue.Offer(
                 type: type["name"].text ?? "",
                 location: price["location"].text ?? "",
+                processor: processor,
                 cores: type["cores"].clampedInt,
                 memory: type["memory"].clampedInt,
                 disk: type["disk"].clampedInt,
@@ -82,10 +96,10 @@ extension HetznerCloud {
         }
     }
 
-    /// The estate's snapshots that were prepared from its base image for this architecture.
+    /// The estate's snapshots that were prepared from its base image.
     func images() async throws -> [JSONValue] {
         try await client.list("images", own + [("type", "snapshot")]).filter { image in
-            image["labels"]["base"].text == spec.image && image["architecture"] == Self.architecture
+            image["labels"]["base"].text == spec.image
         }
     }
 

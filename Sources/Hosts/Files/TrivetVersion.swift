@@ -1,0 +1,25 @@
+import CProgram
+
+/// The version of the running program.
+package struct TrivetVersion: Sendable, Equatable {
+    /// The number of the latest release. The scripts read it from this line.
+    static let release = "0.2.0"
+    package static let current = TrivetVersion(stamp: stamp)
+
+    /// A release has a number such as `0.2.0`. Other builds add their commit, as in `0.2.0+git202701021530.1a2b3c4d`.
+    package let number: String
+    /// The full hash of the commit, or nil if the build does not know it.
+    package let commit: String?
+
+    /// Parses the text `VERSION COMMIT` that `scripts/build` stores. A plain `swift build` leaves it empty.
+    init(stamp: String) {
+        let words = stamp.utf8.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
+        number = words.first ?? "\(Self.release)+dev"
+        commit = words.dropFirst().first
+    }
+
+    private static var stamp: String {
+        let bytes = (0..<Int(TRIVET_STAMP_SIZE)).map { UInt8(truncatingIfNeeded: trivet_stamp_byte($0)) }
+        return String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+    }
+}
