@@ -8,7 +8,7 @@ from typing import Any
 from mkdocs.structure.files import File  # type: ignore[import-not-found]
 
 PROJECT = Path(__file__).resolve().parents[2]
-EXTRA_PAGES = ["CHANGELOG.md", "CONTRIBUTING.md", "bench/README.md"]
+EXTRA_PAGES = ["CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "bench/README.md"]
 # The site's folder for the extra pages.
 EXTRA_FOLDER = "project/"
 RELATIVE_LINK = re.compile(r"\[(?P<text>[^\]]*)\]\((?P<path>[^):#\s]+)(?P<fragment>#[^)]*)?\)")
