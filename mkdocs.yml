@@ -23,6 +23,7 @@ nav:
   - Getting started:
       - getting-started/requirements.md
       - getting-started/lab.md
+      - getting-started/install.md
       - getting-started/one-server.md
       - getting-started/first-stack.md
       - getting-started/three-servers.md
@@ -76,6 +77,9 @@ nav:
           - guides/rename-host.md
           - guides/replace-disk.md
           - guides/maintain-hosts.md
+          - guides/upgrade-debian.md
+      - Trivet itself:
+          - guides/mac-and-windows.md
           - guides/rotate-keys.md
           - guides/upgrade-trivet.md
           - guides/uninstall.md
@@ -89,22 +93,26 @@ nav:
       - troubleshooting/databases.md
       - troubleshooting/ingress.md
       - troubleshooting/backups.md
+      - troubleshooting/crashes.md
   - Reference:
       - reference/estate-file.md
       - reference/compose.md
       - reference/proxy-labels.md
       - reference/commands.md
       - reference/scripting.md
+      - reference/compatibility.md
       - reference/metrics.md
       - reference/ports.md
       - reference/router.md
       - reference/migration.md
       - reference/lab.md
       - "project/CHANGELOG.md"
+      - "project/SECURITY.md"
   - Internals:
       - internals/architecture.md
       - internals/building.md
       - internals/testing.md
+      - internals/releasing.md
       - internals/apply.md
       - internals/swarm.md
       - internals/failover.md
