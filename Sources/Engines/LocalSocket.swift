@@ -2,7 +2,9 @@ import Glibc
 import Timeouts
 
 /// A blocking connection to a Unix socket. One deadline covers all reads and writes on the connection.
-package struct LocalSocket: ~Copyable {
+///
+/// It is a class, because Swift 6.3.1 never runs the `deinit` of a noncopyable struct with `package` access.
+package final class LocalSocket {
     private let descriptor: Int32
     private let end: ContinuousClock.Instant
 

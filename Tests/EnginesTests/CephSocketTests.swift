@@ -54,6 +54,20 @@ struct CephSocketTests {
 
     @Test func `a mount that says nothing keeps nobody waiting`() { #expect(Self.mounted(nil) == nil) }
 
+    @Test func `a request closes its connection, because the agent repeats it for as long as it runs`() {
+        let path = "/tmp/trivet-ceph-\(UUID().uuidString.prefix(8)).asok"
+        defer { _ = unsafe unlink(path) }
+        let (isReady, hasSeenClose) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+        DispatchQueue(label: "socket").async {
+            // A silent server returns only when its client has closed the connection.
+            Self.serve(nil, at: path, isReady)
+            hasSeenClose.signal()
+        }
+        isReady.wait()
+        #expect(Ceph.AdminSocket(path, deadline: .milliseconds(50)).mounted() == nil)
+        #expect(hasSeenClose.wait(timeout: .now() + 30) == .success)
+    }
+
     @Test func `a socket without anybody behind it tells nothing`() {
         #expect(Ceph.AdminSocket("/tmp/trivet-no-such.asok").mounted() == nil)
     }

@@ -34,5 +34,10 @@ class Architecture(unittest.TestCase):
     def test_the_diagram_shows_the_imports_of_the_modules(self):
         self.assertCountEqual(re.findall(r"\w+ --> .*", self.page), arrows())
 
+    def test_no_shared_type_is_noncopyable_because_swift_would_skip_its_deinit(self):
+        declaration = re.compile(r"package (struct|enum) [^{]*~Copyable")
+        files = (PROJECT / "Sources").rglob("*.swift")
+        self.assertEqual([file.name for file in files if declaration.search(file.read_text())], [])
+
     def test_the_table_describes_every_module(self):
         self.assertEqual([module for module in imports() if f"\n| `{module}` |" not in self.page], [])

@@ -38,7 +38,7 @@ package enum SystemBus {
     }
 
     /// Performs the D-Bus handshake. It sends no credentials, because systemd gets the peer's user from the kernel.
-    private static func logIn(_ socket: borrowing LocalSocket) -> Bool {
+    private static func logIn(_ socket: LocalSocket) -> Bool {
         guard socket.write(Array("\0AUTH EXTERNAL\r\nDATA\r\nBEGIN\r\n".utf8)) else { return false }
         // The remaining 34 bytes are the server's ID and a line ending.
         let welcome = Array("DATA\r\nOK ".utf8)
