@@ -57,6 +57,18 @@ struct ApacheSiteTests {
         #expect(beside.logins.map(\.database) == ["notes"])
     }
 
+    @Test func `a character set and time zone that are carried over get no note`() throws {
+        var sample = Sample()
+        sample.addDatabase()
+        sample["sql", "all"]? += "\n\tdefault\tcharacter_set\tlatin1\n\tdefault\ttime_zone\tEurope/Berlin"
+        sample["file", "/var/www/a/config.php"] = Sample.login
+        var site = try sample.application()
+        site.planDatabases(of: sample.old.databases)
+        #expect(site.plan.databases == ["notes"])
+        #expect(sample.old.databases.userSettings.count == 2)
+        #expect(site.plan.notes == nil)
+    }
+
     @Test func `a linked directory moves, but a link to a system file is a decision`() throws {
         var sample = Sample()
         sample.addDirectories("/srv/photos")

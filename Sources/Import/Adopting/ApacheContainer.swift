@@ -79,6 +79,8 @@ struct ApacheContainer {
                 timeout connect 1m
                 timeout client 1h
                 timeout server 1h
+                # Apache's shutdown waits for idle connections, which would lengthen each deployment and move.
+                default-server pool-purge-delay 500ms
             backend https
                 server apache 127.0.0.1:443 ssl verify none
             frontend edge

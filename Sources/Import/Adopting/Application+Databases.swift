@@ -10,6 +10,8 @@ extension Application {
         plan.accounts = logins.map(\.account).unique.filter { old.databases(of: $0).isSubset(of: databases) }
         // A finding with a statement must be fixed rather than accepted, so the move looks for those again.
         for finding in old.findings(of: databases) where finding.statement == nil {
+            let isCarriedOver = finding.database.isEmpty && old.userSettings[finding.object] != nil
+            guard !isCarriedOver else { continue }
             let text = "\(finding.object): \(finding.problem)"
             if let name = finding.decisionName { decide(name, text) } else { note(text) }
         }
