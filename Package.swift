@@ -78,8 +78,11 @@ struct IndirectLibrary {
     let name: String
     let version: Version
     let product: String
+    var traits: Set<Package.Dependency.Trait> = [.defaults]
 
-    var pin: Package.Dependency { .package(url: "https://github.com/apple/\(name).git", exact: version) }
+    var pin: Package.Dependency {
+        .package(url: "https://github.com/apple/\(name).git", exact: version, traits: traits)
+    }
 
     /// SwiftPM warns about a package that no target names. This dependency names it, but never applies on Linux.
     var mention: Target.Dependency { .product(name: product, package: name, condition: .when(platforms: [.wasi])) }
@@ -90,7 +93,8 @@ let indirectLibraries = [
     IndirectLibrary(name: "swift-async-algorithms", version: "1.1.4", product: "AsyncAlgorithms"),
     IndirectLibrary(name: "swift-atomics", version: "1.3.0", product: "Atomics"),
     IndirectLibrary(name: "swift-collections", version: "1.6.0", product: "Collections"),
-    IndirectLibrary(name: "swift-configuration", version: "1.4.0", product: "Configuration"),
+    // This library's default traits would link Foundation and ICU, which add 40 MB to the program.
+    IndirectLibrary(name: "swift-configuration", version: "1.4.0", product: "Configuration", traits: []),
     IndirectLibrary(name: "swift-distributed-tracing", version: "1.7.3", product: "Tracing"),
     IndirectLibrary(name: "swift-http-structured-headers", version: "1.7.0", product: "RawStructuredFieldValues"),
     IndirectLibrary(name: "swift-metrics", version: "2.13.0", product: "Metrics"),
