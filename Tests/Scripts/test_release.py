@@ -177,6 +177,11 @@ left out: it scales
         pattern = self.check(SCRIPTS / "schedule", "select", "--scope=all", "--schedule=schedule", "--without=passed")
         self.assertEqual(pattern, "Site/`it deploys`|Site/`it scales`|Site/`it boots`")
 
+    def test_the_runner_s_colours_reach_neither_the_log_nor_the_record(self):
+        log = self.results("follow", output='\x1b[92m✔\x1b[0m Test "it serves" passed after 1.5 seconds.')
+        self.assertEqual(log, '✔ Test "it serves" passed after 1.5 seconds.')
+        self.assertEqual(self.results("passed"), "it serves")
+
     def test_the_latest_result_counts_and_keeps_its_commit(self):
         self.results("fail", "fuzzers")
         self.results("pass", "unit tests")
