@@ -6,6 +6,7 @@ binary=${TRIVET_BINARY:?set TRIVET_BINARY to the program that scripts/build prin
 lab=test-release
 place=/var/lib/trivet/lab/$lab
 signer=drill@example.org
+request="curl --silent --show-error --fail --max-time 20 --header 'Host: hello.example' http://localhost"
 example=$project/examples/one-host
 export TRIVET_ESTATE=$place/estate/trivet.yaml TRIVET_KEY=$place/age.key NO_COLOR=1
 
@@ -46,8 +47,8 @@ eventually() {
   expect "${@:2}"
 }
 
-# page ADDRESS [PATH]: requests a page of the example.
-page() { curl --silent --show-error --fail --max-time 20 --noproxy '*' --header 'Host: hello.example' "http://$1${2:-/}"; }
+# page HOST [PATH]: requests a page of the example from a host's edge. Without HTTPS, its port is closed to strangers.
+page() { on "$1" "$request${2:-/}"; }
 
 # Creates a key for signing a release, in a keyring that goes with the lab.
 create_signing_key() {
@@ -63,4 +64,4 @@ add_example() {
 }
 
 # Builds the example's image on the first host.
-push_example() { on kestrel 'apt-get install -qy busybox-static; cat > /root/image; bash /root/image' < "$example/image"; }
+push_example() { on kestrel 'apt-get install -qy busybox-static curl; cat > /root/image; bash /root/image' < "$example/image"; }
