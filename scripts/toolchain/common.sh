@@ -21,12 +21,16 @@ target_triple() {
   esac
 }
 
-# debian_sources RELEASE: prints APT source lines for a Debian release, with this machine's mirrors if it has any.
+# debian_sources RELEASE: prints APT source lines for a Debian release, with this machine's mirrors.
 debian_sources() {
   local lines
   lines=$(apt-get indextargets --no-release-info --format '$(REPO_URI) $(RELEASE) $(COMPONENT)' 'Identifier: Packages' \
     | sed -nE "s#^(.*/debian(-security)?)/ $own_release(-updates|-security)? main\$#deb \1 $1\3 main#p" | awk '!seen[$0]++')
-  echo "${lines:-deb http://deb.debian.org/debian $1 main}"
+  if [ -z "$lines" ]; then
+    echo "toolchain: this machine's APT sources contain no Debian mirror. Check /etc/apt/sources.list.d." >&2
+    return 1
+  fi
+  echo "$lines"
 }
 
 command -v swift > /dev/null || use_pinned_toolchain
