@@ -1,3 +1,5 @@
+import Hosts
+import Planning
 import Testing
 
 @testable import Import
@@ -32,10 +34,19 @@ struct SiteImageTests {
     }
 
     @Test(arguments: [("buster", "buster/updates"), ("bullseye", "bullseye-security")])
-    func `a release whose support has ended is built from snapshots`(release: String, suite: String) throws {
+    func `a release whose support has ended is built from snapshots`(release: String, suite: String) async throws {
         let dockerfile = try Self.sample(release: release).application()[file: "Dockerfile"]
-        #expect(dockerfile.contains("[check-valid-until=no] http://snapshot.debian.org/"))
-        #expect(dockerfile.contains("Z \(suite) main"))
+        let script = try #require(dockerfile.split(separator: "'").first { $0.hasPrefix("s,^# deb") })
+        let sources = """
+            # deb http://archive.example/debian/20200101T000000Z \(release) main
+            deb http://mirror.example/debian \(release) main
+            # deb http://archive.example/debian-security/20200101T000000Z \(suite) main
+
+            """
+        let lines = try await Shell.check(Command("sed", ["-nE", String(script)], input: sources)).lines
+        #expect(lines.map { $0.hasPrefix("deb [check-valid-until=no] http://archive.example/") } == [true, true])
+        #expect(lines.last?.hasSuffix("Z \(suite) main") == true)
+        #expect(!lines.joined().contains("20200101"))
     }
 
     @Test func `the PHP of Sury comes from that repository, and is refused for an ended release`() throws {

@@ -9,7 +9,7 @@ struct SiteImage {
         case distribution, sury, unavailable
     }
 
-    /// For each Debian release whose support has ended, a date on which snapshot.debian.org has its packages.
+    /// Maps each unsupported Debian release to the date of a snapshot of Debian's archive that has its packages.
     private static let snapshots = ["buster": "20240612T000000Z", "bullseye": "20260824T000000Z"]
     private static let tooOld = ["", "wheezy", "jessie", "stretch"]
 
@@ -139,14 +139,14 @@ struct SiteImage {
 
     private var snapshotSources: [String] {
         guard let date = Self.snapshots[codename] else { return [] }
-        let archive = "deb [check-valid-until=no] http://snapshot.debian.org/archive"
         let security = codename == "buster" ? "buster/updates" : "\(codename)-security"
-        let sources = [
-            "\(archive)/debian/\(date) \(codename) main", "\(archive)/debian-security/\(date) \(security) main",
-        ]
+        // Debian's images name the archive of snapshots in comments. Those lines replace the sources, with a new date.
+        let comment = "^# deb ([^ ]+)/[0-9]+T[0-9]+Z (\(codename)|\(security)) main$"
+        let source = "deb [check-valid-until=no] \\1/\(date) \\2 main"
+        let file = "/etc/apt/sources.list"
         return [
             "# This release no longer gets security updates, and Debian's mirrors have dropped its packages.",
-            Self.run([Self.write(sources, to: "/etc/apt/sources.list")]),
+            Self.run(["sed -i -nE 's,\(comment),\(source),p' \(file)", "test -s \(file)"]),
         ]
     }
 
