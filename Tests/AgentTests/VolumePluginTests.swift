@@ -140,6 +140,44 @@ struct VolumePluginTests {
         }
     }
 
+    @Test func `a stack's new volume is mounted although Docker asked for it while the files did not respond`()
+        async throws
+    {
+        let fixture = try VolumeFixture(config: VolumeConfig(engine: .directory, volumes: ["site_pages": .init()]))
+        let (root, away) = ("\(fixture.root)/srv", "\(fixture.root)/away")
+        try await Self.serving(fixture) { wire async throws in
+            try FileManager.default.moveItem(atPath: root, toPath: away)
+            // After this response, Docker does not ask the driver to create the volume.
+            #expect(try await Self.ask(wire, "VolumeDriver.Get", #"{"Name":"site_pages"}"#).Err == "")
+            try FileManager.default.moveItem(atPath: away, toPath: root)
+
+            let mounted = try await Self.ask(wire, "VolumeDriver.Mount", #"{"Name":"site_pages","ID":"1"}"#)
+            #expect(mounted.Err == "")
+            #expect(fixture.has("volumes/site_pages"))
+            #expect(fixture.gate.owned == ["site_pages"])
+        }
+    }
+
+    @Test func `a mount creates no volume that no stack defines`() async throws {
+        let fixture = try VolumeFixture()
+        try await Self.serving(fixture) { wire async throws in
+            let refused = try await Self.ask(wire, "VolumeDriver.Mount", #"{"Name":"by_hand","ID":"1"}"#)
+            #expect(refused.Err.contains("the volume by_hand no longer exists"))
+            #expect(!fixture.has("volumes/by_hand"))
+        }
+    }
+
+    @Test func `a mount puts no empty volume in the place of one whose replacement was interrupted`() async throws {
+        let fixture = try VolumeFixture(config: VolumeConfig(engine: .directory, volumes: ["site_pages": .init()]))
+        try fixture.makeVolume("site_pages-before")
+        try fixture.makeVolume("../.replacing/site_pages/site_pages-before")
+        try await Self.serving(fixture) { wire async throws in
+            let refused = try await Self.ask(wire, "VolumeDriver.Mount", #"{"Name":"site_pages","ID":"1"}"#)
+            #expect(refused.Err.contains("the files are in site_pages-before"))
+            #expect(!fixture.has("volumes/site_pages"))
+        }
+    }
+
     @Test func `the place that something else took is taken back`() async throws {
         let fixture = try VolumeFixture()
         let path = "\(fixture.root)/plugin.sock"

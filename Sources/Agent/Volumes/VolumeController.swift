@@ -59,16 +59,31 @@ actor VolumeController {
         return try await volumeLocks.take(name) {
             try self.refuseWhileCopied(name)
             let config = try self.files.config()
-            guard try await self.files.exists(name, within: Self.left(until: deadline)) else {
-                throw Planning.Failure(
-                    .refused,
-                    "the volume \(name) no longer exists",
-                    next: "run `trivet volume list --removed` to see whether it can be restored"
-                )
+            if try await !self.files.exists(name, within: Self.left(until: deadline)) {
+                try await self.createMissing(name, as: config.volumes[name], until: deadline)
             }
             try await self.hold(name, id: id, isExclusive: config.isExclusive(name), until: deadline)
             return config.path(of: name)
         }
+    }
+
+    /// Creates a stack's volume that Docker wants to mount without having created it.
+    ///
+    /// While the file system is slow or the agent is down, the driver reports that every stack's volume exists. Docker
+    /// then skips its request to create the volume.
+    private func createMissing(
+        _ name: String,
+        as definition: VolumeConfig.Entry?,
+        until deadline: ContinuousClock.Instant
+    ) async throws {
+        guard let definition else {
+            throw Planning.Failure(
+                .refused,
+                "the volume \(name) no longer exists",
+                next: "run `trivet volume list --removed` to see whether it can be restored"
+            )
+        }
+        try await files.make(name, quota: definition.quota, within: Self.left(until: deadline))
     }
 
     func unmount(_ name: String, id: String) async throws {
