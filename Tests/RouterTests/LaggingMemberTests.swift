@@ -69,6 +69,14 @@ import Testing
         }
     }
 
+    @Test func `reads go on by the commit counters although each probe fails before they arrive`() async throws {
+        try await withScene(policy: .writer) { scene in
+            try await scene.lag(["a", "b"])
+            let client = try await scene.stage.client()
+            for _ in 1...20 { #expect(try await client.ask("SELECT 1") == [["a", "0"]]) }
+        }
+    }
+
     @Test func `after the change the writer waits by itself again`() async throws {
         try await withScene(policy: .writer) { scene in
             try await scene.lag(["a", "b"])

@@ -80,6 +80,11 @@ final class Job {
         if case .probing(let asked) = phase { asked == ObjectIdentifier(backend) } else { false }
     }
 
+    /// Whether the last probe of this member has failed, and the next one has not started yet.
+    func isBetweenProbes(of member: Int) -> Bool {
+        if case .looking = phase { lateMember == member } else { false }
+    }
+
     func isPreparing(on backend: BackendConnection) -> Bool {
         if case .preparing(let place) = phase { place == ObjectIdentifier(backend) } else { false }
     }

@@ -43,13 +43,20 @@ extension Session {
             guard let session = $0.sessions[id], let job = session.job, job.started == started, job.marked == nil,
                 let backend = job.backend, backend.member == member
             else { return }
-            session.probed(job, backend, true)
+            // Accept this result between two probes too, because a probe that fails at once always comes first.
+            guard job.isProbing(backend) || job.isBetweenProbes(of: member) else { return }
+            session.resume(job, backend, isReached: true)
         }
         return true
     }
 
     private func probed(_ job: Job, _ backend: BackendConnection, _ isReached: Bool) {
         guard self.job === job, job.isProbing(backend) else { return }
+        resume(job, backend, isReached: isReached)
+    }
+
+    /// Sends the request if its database member is up to date. Otherwise it tries the writer, or probes again soon.
+    private func resume(_ job: Job, _ backend: BackendConnection, isReached: Bool) {
         job.phase = .looking
         job.currentMember = isReached ? backend.member : nil
         job.lateMember = isReached || backend === reader ? nil : backend.member
