@@ -34,7 +34,7 @@ finish() {
     grep -E 'Test run with|^Done [0-9]+ runs|differ: |would run' "$log" || true
     return 0
   fi
-  { grep -E '✘|error:|failed' "$log" | head -n 60; } || true
+  { grep -E '✘|error:|failed' "$log" | grep -Ev '^(◇|✔)' | head -n 60; } || true
   tail -n 25 "$log"
   echo "${0##*/}: the step \"$1\" failed with exit code $status. Its full output is in $log." >&2
   return 1
