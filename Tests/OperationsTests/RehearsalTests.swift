@@ -127,6 +127,23 @@ import Testing
         #expect(last.last?.contains("docker service rm") == true)
     }
 
+    @Test(arguments: [("failed", "crashes: exit code 3"), ("running", PageHead().description)])
+    func `a page without a response is explained by its container's crash`(state: String, shown: String) async throws {
+        let task = #"[{"ID": "1", "Status": {"State": "\#(state)", "ContainerStatus": {"ExitCode": 3}}}]"#
+        let docker = StubServer { request in
+            .json(request.target == "/version" ? #"{"Version":"26","ApiVersion":"1.45","MinAPIVersion":"1.24"}"# : task)
+        }
+        defer { docker.stop() }
+        let containers = RehearsalContainers(
+            context: context { _ in CommandResult(status: 0) },
+            docker: Docker.Client(socket: docker.path, deadline: .seconds(60))
+        )
+        let silent = PageDifference(.status, subject: front.url, old: "200", new: PageHead().description)
+        let opened = PageDifference(.opened, subject: "https://b.example/.env", old: "403", new: "200")
+        let explained = try await Rehearsal.explainSilence(in: [silent, opened], by: [], or: containers)
+        #expect(explained.map(\.new) == [shown, "200"])
+    }
+
     @Test func `a new file counts as a write, but a cache entry does not`() async throws {
         let scratch = try ScratchDirectory(["files/a/index.php": "", "changes/a/keep": ""])
         let host = context { try await Shell.run($0) }

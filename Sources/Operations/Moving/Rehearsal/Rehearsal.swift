@@ -71,11 +71,21 @@ struct Rehearsal {
                 logged: logged
             )
         }
-        if !failures.isEmpty {
-            // A service that does not run is one difference, and not one for each of its pages.
-            report.differences = failures + report.differences.filter { $0.new != PageHead().description }
-        }
+        report.differences = try await Self.explainSilence(in: report.differences, by: failures, or: containers)
         return report
+    }
+
+    /// Replaces the pages without a response by the services that do not run, because those are the cause.
+    static func explainSilence(
+        in differences: [PageDifference],
+        by failedStarts: [PageDifference],
+        or containers: RehearsalContainers
+    ) async throws -> [PageDifference] {
+        let withResponse = differences.filter { $0.new != PageHead().description }
+        guard failedStarts.isEmpty else { return failedStarts + withResponse }
+        guard withResponse.count < differences.count else { return differences }
+        let crashes = try await containers.crashes()
+        return crashes.isEmpty ? differences : crashes + withResponse
     }
 
     /// Gives the application time to start. A page that still fails afterwards shows up in the comparison.

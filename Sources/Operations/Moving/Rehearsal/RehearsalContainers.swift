@@ -63,6 +63,18 @@ struct RehearsalContainers: Sendable {
         return failures
     }
 
+    /// Returns a difference for each service with a route whose container started and then failed.
+    func crashes() async throws -> [PageDifference] {
+        var crashes: [PageDifference] = []
+        for service in Set(context.request.rehearsal.routes.map(\.service)).sorted() {
+            let name = "\(context.request.app)_\(service)"
+            let all = try await docker.tasks(filters: ["service": [Self.copyName(of: name)]])
+            guard let reason = all.first(where: { $0.status?.state == .failed })?.terminalFailure else { continue }
+            crashes.append(PageDifference(.start, subject: name, old: "runs", new: "crashes: \(reason)"))
+        }
+        return crashes
+    }
+
     func response(to request: PageRequest, through gateway: Gateway) async throws -> PageResponse {
         guard let route = context.request.rehearsal.route(for: request) else { return PageResponse() }
         // A service that restarts gets another address, so each request looks it up.
