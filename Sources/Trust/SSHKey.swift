@@ -23,10 +23,13 @@ package struct SSHKey: Sendable {
             [0, 0, 0, 1, 0, 0, 0, 1] + Self.text(Self.type) + Self.field(Array(key.publicKey.rawRepresentation))
         inner += Self.field(pair) + Self.text(comment)
         inner += (1...8).prefix((8 - inner.count % 8) % 8).map { UInt8($0) }
-        let outer =
-            Array("openssh-key-v1\0".utf8) + Self.text("none") + Self.text("none") + Self.field([])
-            + [0, 0, 0, 1] + Self.field(publicPart) + Self.field(inner)
-        let text = Data(outer).base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed])
+        let (cipher, derivation, derivationOptions) = (Self.text("none"), Self.text("none"), Self.field([]))
+        let keyCount: [UInt8] = [0, 0, 0, 1]
+        let parts: [[UInt8]] = [
+            Array("openssh-key-v1\0".utf8), cipher, derivation, derivationOptions, keyCount, Self.field(publicPart),
+            Self.field(inner),
+        ]
+        let text = Data(parts.joined()).base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed])
         return Secret("-----BEGIN OPENSSH PRIVATE KEY-----\n\(text)\n-----END OPENSSH PRIVATE KEY-----\n")
     }
 

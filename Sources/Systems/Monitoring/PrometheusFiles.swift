@@ -57,10 +57,11 @@ enum PrometheusFiles {
             "  - { source_labels: [__name__], regex: \(Quote.yamlPreferringSingle($0)), action: keep }"
         }
         let rules = [dropped, kept].compactMap(\.self)
-        return
-            (["- job_name: \(target.name)", "  scheme: https", "  tls_config: \(trust)"]
-            + (target.isFrequent ? ["  scrape_interval: 15s"] : []) + ["  static_configs:"] + places
-            + (rules.isEmpty ? [] : ["  metric_relabel_configs:"] + rules)).joined(separator: "\n")
+        var lines = ["- job_name: \(target.name)", "  scheme: https", "  tls_config: \(trust)"]
+        if target.isFrequent { lines.append("  scrape_interval: 15s") }
+        lines += ["  static_configs:"] + places
+        if !rules.isEmpty { lines += ["  metric_relabel_configs:"] + rules }
+        return lines.joined(separator: "\n")
     }
 
     /// Renders the scrape job that probes each watch through its own blackbox exporter module.

@@ -42,24 +42,12 @@ package enum RegistryListing {
         in registry: OwnRegistry,
         ask: (Command) async throws -> CommandResult
     ) async throws -> [Image] {
-        func get(_ paths: [String]) async throws -> [RegistryResponse] {
-            guard !paths.isEmpty else { return [] }
-            let result = try await ask(command(paths, of: registry).whileProgressing)
-            guard result.succeeded else {
-                throw Failure(
-                    .refused,
-                    "the registry does not respond",
-                    words: Failure.tail(result.errors),
-                    next: "trivet status"
-                )
-            }
-            return answers(in: result.output)
-        }
-        let names = try await repositories { try await get([$0]).first }
+        let names = try await repositories { try await get([$0], from: registry, ask: ask).first }
             .filter { !$0.hasBytePrefix("\(ImageReference.copies)/") }
-        let tags = try await get(names.map { "\($0)/tags/list" }).compactMap { $0.read(Tags.self) }
+        let tags = try await get(names.map { "\($0)/tags/list" }, from: registry, ask: ask)
+            .compactMap { $0.read(Tags.self) }
             .flatMap { list in (list.tags ?? []).sorted().map { (name: list.name, tag: $0) } }
-        let manifests = try await get(tags.map { "\($0.name)/manifests/\($0.tag)" })
+        let manifests = try await get(tags.map { "\($0.name)/manifests/\($0.tag)" }, from: registry, ask: ask)
         return zip(tags, manifests).compactMap { tag, answer in
             guard let manifest = answer.read(Manifest.self) else { return nil }
             let blobs = manifest.layers.map { $0 + [manifest.config].compactMap(\.self) }
@@ -70,6 +58,20 @@ package enum RegistryListing {
                 bytes: blobs?.reduce(0) { $0 + $1.size }
             )
         }
+    }
+
+    private static func get(
+        _ paths: [String],
+        from registry: OwnRegistry,
+        ask: (Command) async throws -> CommandResult
+    ) async throws -> [RegistryResponse] {
+        guard !paths.isEmpty else { return [] }
+        let result = try await ask(command(paths, of: registry).whileProgressing)
+        guard result.succeeded else {
+            let words = Failure.tail(result.errors)
+            throw Failure(.refused, "the registry does not respond", words: words, next: "trivet status")
+        }
+        return answers(in: result.output)
     }
 
     /// Reads all pages of the catalog. The result may include names that are not repositories.
