@@ -109,7 +109,8 @@ extension TestLab {
         }
         print("drill: the volume was served \(time) after \(event)")
         guard time > Duration.seconds(20) else { return }
-        let events = try await trivet("events", "--limit", "40").words
-        Issue.record("the volume was served only \(time) after \(event)\n\(events)")
+        var details = try await trivet("events", "--limit", "40").words
+        for name in places { details += try await on(name, "journalctl -n 25 -u trivet-mount").words }
+        Issue.record("the volume was served only \(time) after \(event)\n\(details)")
     }
 }

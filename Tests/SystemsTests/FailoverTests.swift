@@ -170,6 +170,53 @@ import Testing
         #expect(agent.actions(.done) == [alert])
     }
 
+    /// Host `a`, at the moment when it reaches the others again.
+    private func agentAfterPartition(of seconds: Int, leader: String = "a") -> Agent {
+        var agent = Agent(on: "a", leader: leader)
+        agent.miss("b", "c")
+        _ = agent.actions(.done, .votes([]))
+        agent.now += .seconds(seconds)
+        agent.miss()
+        return agent
+    }
+
+    private func votes(wereCutOff: Bool?) -> Failover.Event {
+        .votes([PeerReachability(silent: [], wasCutOff: wereCutOff), nil])
+    }
+
+    @Test func `after all hosts were cut apart, the former leader calls elections until there is a leader`() {
+        var agent = agentAfterPartition(of: 25)
+        let check = Failover.Action.awaitNodes(.hasLeader, within: .milliseconds(500))
+        for _ in 1...2 {
+            let actions = agent.actions(.done, votes(wereCutOff: true), .nodes(nil), .done)
+            #expect(actions == [.askPeers, check, .callElection, alert])
+        }
+        #expect(agent.actions(.done, votes(wereCutOff: true), ledByA, .done) == [.askPeers, check, alert, alert])
+    }
+
+    @Test(arguments: [false, nil])
+    func `a former leader that was cut off alone does not unseat its successor`(wereCutOff: Bool?) {
+        var agent = agentAfterPartition(of: 25)
+        #expect(agent.actions(.done, votes(wereCutOff: wereCutOff)) == [.askPeers, alert])
+        agent.now += .seconds(30)
+        #expect(agent.actions(.done) == [alert])
+    }
+
+    @Test func `a follower only tells the others that it was cut off, for half a minute`() {
+        var agent = agentAfterPartition(of: 25, leader: "b")
+        #expect(agent.actions(.done) == [alert])
+        #expect(agent.machine.wasCutOff)
+        agent.now += .seconds(30)
+        _ = agent.actions(.done)
+        #expect(!agent.machine.wasCutOff)
+    }
+
+    @Test func `a partition that the leader has survived causes no election`() {
+        var agent = agentAfterPartition(of: 9)
+        #expect(agent.actions(.done) == [alert])
+        #expect(!agent.machine.wasCutOff)
+    }
+
     @Test func `an election is called when a returning manager has unseated the leader`() {
         var agent = leaderAfterReturn()
         agent.view.marked = []

@@ -31,6 +31,7 @@ struct FailoverRunner: Sendable {
         while let event = try? await perform(action, wokenBy: signal) {
             action = failover.next(after: event, seeing: await view(), now: time.now())
             suspects.lost.put(failover.lost)
+            suspects.wasCutOff.put(failover.wasCutOff)
         }
     }
 

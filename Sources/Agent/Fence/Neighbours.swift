@@ -46,7 +46,8 @@ struct Neighbours: Sendable {
     var missed: PeerReachability {
         PeerReachability(
             silent: silent,
-            gone: Set(peers.all.filter { suspects.gone.value.contains($0.address) }.map(\.name))
+            gone: Set(peers.all.filter { suspects.gone.value.contains($0.address) }.map(\.name)),
+            wasCutOff: suspects.wasCutOff.value
         )
     }
 

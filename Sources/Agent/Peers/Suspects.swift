@@ -12,6 +12,8 @@ final class Suspects: Sendable {
     let gone = ObservableValue<Set<String>>([])
     /// The names of hosts that no other host can reach either.
     let lost = ObservableValue<Set<String>>([])
+    /// Whether this host has recently been cut off from the majority.
+    let wasCutOff = ObservableValue(false)
     /// The address of the host that ``FlapController`` keeps out. It stays gone even if it responds.
     let flapping = ObservableValue<String?>(nil)
 

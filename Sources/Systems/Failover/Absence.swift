@@ -20,8 +20,16 @@ package struct PeerReachability: Sendable, Equatable, Codable {
     package var states: [String: Docker.NodeState]?
     /// The hosts on which neither the agent nor the kernel responds. Older agents omit this field.
     package var gone: Set<String>?
+    /// Whether this host has recently been cut off from the majority. Older agents omit this field.
+    package var wasCutOff: Bool?
 
-    package init(silent: Set<String>, states: [String: Docker.NodeState]? = nil, gone: Set<String>? = nil) {
+    package init(
+        silent: Set<String>,
+        states: [String: Docker.NodeState]? = nil,
+        gone: Set<String>? = nil,
+        wasCutOff: Bool? = nil
+    ) {
+        self.wasCutOff = wasCutOff
         self.gone = gone
         self.silent = silent
         self.states = states

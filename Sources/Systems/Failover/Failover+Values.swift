@@ -24,6 +24,8 @@ extension Failover {
         /// For this long after a host's return, the managers check that they still have a leader.
         static let returnPeriod = Duration.seconds(30)
         static let leaderAfterReturn = Duration.seconds(2)
+        /// After a partition in which no side had a majority, the former leader waits this long before each election.
+        static let leaderAfterPartition = Duration.milliseconds(500)
         /// The delay before a recovered host may run tasks again. A frozen host needs some seconds to notice that Ceph
         /// has blocklisted it.
         static let unmarkDelay = Duration.seconds(4)

@@ -19,6 +19,8 @@ package struct Failover: Sendable {
         case voting(own: PeerReachability, known: Set<String>)
         case losing(LostHost, Step)
         case checkingLeaderAfterReturn
+        case askingAboutPartition
+        case checkingLeaderAfterPartition
         case endingRound
         case correctingMarks
     }
@@ -34,6 +36,11 @@ package struct Failover: Sendable {
     private var lastMarking = Duration.zero
     /// The hosts that had been declared lost and became reachable again at the latest change in reachability.
     private var returned: Set<String> = []
+    private var lostMajority = LostMajority()
+    /// Whether this host has recently been cut off from the majority, and has not seen a Swarm leader since.
+    private var lacksLeader = false
+    /// Whether this host has recently been cut off from the majority.
+    package private(set) var wasCutOff = false
     /// The names of the hosts that all other hosts agree are down.
     package private(set) var lost: Set<String> = []
 
@@ -63,6 +70,10 @@ package struct Failover: Sendable {
             // Call only one election. A busy leader also responds late, and each further call would unseat it again.
             returned = []
             action = enter(.endingRound, .callElection)
+        case .askingAboutPartition: action = checkLeaderIfAllWereCutOff(event)
+        case .checkingLeaderAfterPartition:
+            lacksLeader = listed == nil
+            action = lacksLeader ? enter(.endingRound, .callElection) : nil
         case .checkingLeaderAfterReturn, .endingRound: action = nil
         case .correctingMarks: action = enter(.watching, .watch(pause))
         }
@@ -77,16 +88,35 @@ package struct Failover: Sendable {
             returned = known.subtracting(gone)
         }
         lost.formIntersection(gone)
+        noteMajority(now: now)
         pause = now - changed < Timeouts.alertPeriod ? Timeouts.alertPause : Timeouts.idlePause
         guard gone.isSubset(of: known) else {
             return enter(.voting(own: PeerReachability(silent: gone, gone: gone), known: known), .askPeers)
         }
+        // Only the former leader is sure to have the longest Raft log, which it needs to win an election.
+        if lacksLeader, view.nodes.isLed(by: address) { return enter(.askingAboutPartition, .askPeers) }
         // After a host returns, check that the Swarm still has a leader. A returning manager with a higher Raft term
         // unseats the leader but cannot win itself, and the others may not notice for 10 s.
         guard !returned.isEmpty, now - changed < Timeouts.returnPeriod, let rank = rank(in: view, without: returned)
         else { return nil }
         let timeout = Timeouts.leaderAfterReturn + Timeouts.electionStagger * rank
         return enter(.checkingLeaderAfterReturn, .awaitNodes(.hasLeader, within: timeout))
+    }
+
+    private func isMajority(_ hosts: Int) -> Bool { hosts * 2 > peers.count + 1 }
+
+    private mutating func noteMajority(now: Duration) {
+        let hasMajority = isMajority(peers.count + 1 - gone.count)
+        lostMajority.note(hasMajority: hasMajority, now: now)
+        let isNews = !wasCutOff || !hasMajority
+        wasCutOff = lostMajority.isRecent(at: now)
+        lacksLeader = wasCutOff && (lacksLeader || isNews)
+    }
+
+    /// Leaves the Swarm alone if the other hosts have kept a majority, because they have elected another leader.
+    private mutating func checkLeaderIfAllWereCutOff(_ event: Event) -> Action? {
+        guard case .votes(let votes) = event, isMajority(votes.count { $0?.wasCutOff == true } + 1) else { return nil }
+        return enter(.checkingLeaderAfterPartition, .awaitNodes(.hasLeader, within: Timeouts.leaderAfterPartition))
     }
 
     private mutating func count(_ event: Event, own: PeerReachability, known: Set<String>, _ view: View, now: Duration)
