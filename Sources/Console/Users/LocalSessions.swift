@@ -55,8 +55,10 @@ struct LocalSessions {
 
     /// Extracts the value of one cookie from a Cookie header.
     static func cookie(_ name: String, in header: String?) -> String? {
-        header?.split(separator: ";").map { $0.drop { $0 == " " } }.first { $0.hasPrefix("\(name)=") }
-            .map { String($0.dropFirst(name.count + 1)) }
+        guard let header else { return nil }
+        let prefix = "\(name)="
+        let cookies = header.split(separator: ";").map { $0.drop { $0 == " " } }
+        return cookies.first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
     }
 
     /// Returns a random 128-bit token in hexadecimal.

@@ -34,8 +34,9 @@ package struct KnownSecrets {
     ///   equals one.
     package init(_ secrets: some Sequence<Secret>, publicNames: [String]) {
         // Strip a trailing line break, which a secret has if it was read from a file.
-        let values = secrets.map { $0.reveal() }.map { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
-            .filter { $0.utf8.count > 2 && !["true", "false", "yes", "off"].contains($0) }
+        let texts = secrets.map { $0.reveal() }.map { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
+        let switches: Set<String> = ["true", "false", "yes", "off"]
+        let values = texts.filter { $0.utf8.count > 2 && !switches.contains($0) }
         let names = publicNames.unique.joined(separator: "\n")
         let all = values.unique.flatMap { value in
             let isWord = value.utf8.count <= 10 && value.dropFirst().allSatisfy(\.isLowercase)

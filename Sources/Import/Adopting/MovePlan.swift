@@ -68,10 +68,11 @@ package struct MovePlan: Sendable, Equatable, Codable {
         let ids = images.values.filter { id in
             id.isEmpty || !id.trimmingBytePrefix("sha256:").utf8.allSatisfy("0123456789abcdef".utf8.contains)
         }
-        return paths.map { "\(Quote.json($0)) is not a valid path" }
-            + volumes.map { "\(Quote.json($0)) is not a valid volume name" }
-            + databases.filter { !Names.isDatabase($0) }.map { "\(Quote.json($0)) is not a valid database name" }
-            + ids.sorted().map { "\(Quote.json($0)) is not a valid image ID" }
-            + (secretCron ?? []).map { "the stack's `env` has no secret \($0) with a crontab line" }
+        var faults = paths.map { "\(Quote.json($0)) is not a valid path" }
+        faults += volumes.map { "\(Quote.json($0)) is not a valid volume name" }
+        faults += databases.filter { !Names.isDatabase($0) }.map { "\(Quote.json($0)) is not a valid database name" }
+        faults += ids.sorted().map { "\(Quote.json($0)) is not a valid image ID" }
+        faults += (secretCron ?? []).map { "the stack's `env` has no secret \($0) with a crontab line" }
+        return faults
     }
 }

@@ -73,7 +73,9 @@ struct ArchiveEntry: Sendable, Equatable {
     /// Encodes a file size. Eleven octal digits reach 8 GiB, so larger sizes use the binary format.
     private static func length(_ size: Int) -> [UInt8] {
         guard size >> 33 != 0 else { return octal(size, 11) }
-        return [0x80, 0, 0, 0] + (0..<8).map { UInt8(size >> (56 - 8 * $0) & 255) }
+        let binaryMarker: [UInt8] = [0x80, 0, 0, 0]
+        let bigEndian = stride(from: 56, through: 0, by: -8).map { shift in UInt8(truncatingIfNeeded: size >> shift) }
+        return binaryMarker + bigEndian
     }
 
     private static func octal(_ number: Int, _ width: Int) -> [UInt8] {

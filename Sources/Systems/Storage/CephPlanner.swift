@@ -80,10 +80,12 @@ package struct CephPlanner: Sendable {
 
     /// Returns the actions that follow the monitors: cluster settings, each host's daemons, then pools and CephFS.
     private func remainingActions(_ seen: ObservedCephState, _ cluster: CephCluster) -> [Action] {
-        settingActions(cluster) + departures(seen, cluster)
-            + goal.members.flatMap { member in
-                seen.hosts[member.host].map { daemons(of: member, $0, seen, cluster) } ?? []
-            } + stored(cluster) + retirements(seen, cluster)
+        var actions = settingActions(cluster) + departures(seen, cluster)
+        for member in goal.members {
+            guard let host = seen.hosts[member.host] else { continue }
+            actions += daemons(of: member, host, seen, cluster)
+        }
+        return actions + stored(cluster) + retirements(seen, cluster)
     }
 
     private func settingActions(_ cluster: CephCluster) -> [Action] {
