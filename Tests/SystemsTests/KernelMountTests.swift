@@ -28,10 +28,19 @@ import Testing
 
     @Test func `stopping the mount flushes for a limited time and then aborts the client`() throws {
         let stops = try unit().filter { $0.hasPrefix("ExecStop=") }
-        try #require(stops.count == 2)
-        #expect(stops[0].contains("timeout"))
-        #expect(stops[0].contains("sync --file-system /srv/trivet"))
-        #expect(stops[1].contains("umount --force --lazy"))
+        try #require(stops.count == 4)
+        #expect(stops[2].contains("timeout"))
+        #expect(stops[2].contains("sync --file-system /srv/trivet"))
+        #expect(stops[3].contains("umount --force --lazy"))
+    }
+
+    @Test func `a shutdown ends the mount's users before the flush, and any other stop spares them`() throws {
+        let stops = try unit().filter { $0.hasPrefix("ExecStop=") }
+        try #require(stops.count == 4)
+        for (stop, signal) in zip(stops, ["TERM", "KILL"]) {
+            #expect(stop.contains("timeout 10 /bin/sh -c 'systemctl is-system-running | grep -qx stopping && fuser "))
+            #expect(stop.contains("--ismountpoint --mount /srv/trivet --kill -\(signal) "))
+        }
     }
 
     @Test func `each mount is a new client that soon notices a silent OSD and never recovers from a blocklisting`()

@@ -82,7 +82,9 @@ package enum VolumesSystem: System {
             let isGuarded = usesKernel && design.estate.storage.hasFsyncGuard
             let guarding = isGuarded ? FsyncGuard.resources(factor: factor) : []
             // e2fsprogs provides chattr, which makes the mount point refuse writes while nothing is mounted.
-            return guarding + [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
+            // psmisc provides fuser, which finds the processes that use the mount.
+            let tools = usesKernel ? ["e2fsprogs", "psmisc"] : ["e2fsprogs"]
+            return guarding + [.packages(Packages("mount", tools)), .mount(mounting)]
         }
     }
 
@@ -166,11 +168,26 @@ package enum VolumesSystem: System {
             ExecStartPre=-\(abort)
             ExecStart=/usr/bin/mount -t ceph \(source):/ \(VolumeConfig.root) -o \(options.joined(separator: ","))
             Restart=on-failure
+            ExecStop=-\(endUsersAtShutdown(with: "TERM"))
+            ExecStop=-\(endUsersAtShutdown(with: "KILL"))
             # A sync that waits for Ceph ignores signals, so the timeout ends only the shell that waits for it.
             ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c \(Quote.shell(flush))
             ExecStop=-\(abort)
             TimeoutStopSec=90
             """
         return Client(type: "ceph", service: service)
+    }
+
+    /// Returns a command that signals the processes that still use the mount, and waits up to 10 s for them to end. A
+    /// process that writes while the client is aborted can crash the kernel when it exits (seen with Linux 6.12).
+    ///
+    /// The command acts only during a shutdown, which is about to end these processes anyway. At other times, they may
+    /// include the operator's shell.
+    private static func endUsersAtShutdown(with signal: String) -> String {
+        let isShuttingDown = "systemctl is-system-running | grep -qx stopping"
+        // Without `--ismountpoint`, fuser would select the users of the root file system when nothing is mounted.
+        let users = "fuser --silent --ismountpoint --mount \(VolumeConfig.root)"
+        let script = "\(isShuttingDown) && \(users) --kill -\(signal) && while \(users); do sleep 1; done"
+        return "/usr/bin/timeout 10 /bin/sh -c \(Quote.shell(script))"
     }
 }

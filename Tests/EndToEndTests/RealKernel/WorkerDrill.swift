@@ -208,7 +208,7 @@ private struct WorkerDrill {
         }
     }
 
-    /// A process outside of Docker and of any session writes until the shutdown kills it, after the network is gone.
+    /// A process outside of Docker and of any session writes during the shutdown, and systemd does not stop it.
     func rebootUnderWriter() async throws {
         let writer = "while :; do date >> /srv/trivet/outside; sync /srv/trivet/outside; done"
         let unit = "-p DefaultDependencies=no -p KillMode=none -p WorkingDirectory=/srv/trivet"
@@ -216,6 +216,7 @@ private struct WorkerDrill {
         try await lab.succeed("host", "reboot", worker, "--force")
         let console = HostFile.text("/var/lib/trivet/lab/\(lab.name)/hosts/\(worker)/console") ?? ""
         #expect(console.contains("reboot: Restarting system"))
+        #expect(!console.contains("kernel BUG"), "\(console.suffix(3000))")
         #expect(!console.contains("timed out, issuing SIGKILL"), "\(console.suffix(3000))")
         #expect(!console.contains("Waiting for process"), "\(console.suffix(3000))")
         #expect(try await !lab.output(on: worker, "dmesg").contains("recovery required"))
