@@ -99,6 +99,10 @@ class Libraries(ReleaseTest):
         self.assertEqual(result.returncode, 1)
         self.assertIn("__libc_start_main@GLIBC_2.34", result.stderr)
 
+    def test_a_file_that_is_no_program_does_not_pass_the_glibc_check(self):
+        self.assertEqual(run(SCRIPTS / "checks/glibc", self.directory / "missing").returncode, 1)
+        self.assertEqual(run(SCRIPTS / "checks/glibc", PROJECT / "README.md").returncode, 1)
+
 
 class Repository(ReleaseTest):
     def setUp(self):
