@@ -57,6 +57,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [8_589_934_591, 8_589_934_592, 1_234_567_890_123])
+    func `can include a file of 8 GiB or more, whose size tar reads from the header`(size: Int) async throws {
+        try await Folder.with { folder in
+            let entry = ArchiveEntry(name: "large", content: .file(at: "large", size: size))
+            try Data(entry.head).write(to: URL(filePath: "\(folder.path)/tar"))
+            // tar lists the entry before it misses the content.
+            let listing = try await Shell.run(Command("tar", ["-tvf", "\(folder.path)/tar"]))
+            #expect(listing.output.contains(" \(size) "))
+        }
+    }
+
     @Test func `is not built from a file that became shorter while it was sent`() async throws {
         try await Folder.with { folder in
             try folder.write("a", "much")
