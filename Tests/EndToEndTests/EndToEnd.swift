@@ -9,6 +9,7 @@ import Testing
     .serialized,
     .timeLimit(.minutes(20)),
     .inTime,
+    .removesOwnLabs,
     .checksExamples,
     .enabled(if: UnderTest.isWanted, "TRIVET_E2E=1 and TRIVET_BINARY; scripts/test sets them")
 )
@@ -33,7 +34,6 @@ enum EndToEnd {
     @Suite struct Space {}
     @Suite struct VolumeCopy {}
     @Suite struct Database {}
-    @Suite struct DatabaseFailures {}
     /// Late: by then the dashboards have numbers.
     @Suite struct Alerts {}
     @Suite struct Backups {}
@@ -44,7 +44,9 @@ enum EndToEnd {
     @Suite struct Documented {}
     @Suite struct OneHost {}
     @Suite struct MovingIn {}
+    /// Removes the shared labs. Suites that need several hosts of their own come after it, so that they have the CPU.
     @Suite struct Leaving {}
+    @Suite struct DatabaseFailures {}
     @Suite struct Workers {}
     @Suite struct Servers {}
     @Suite struct Growing {}

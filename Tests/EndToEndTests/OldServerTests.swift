@@ -6,6 +6,7 @@ import Testing
 @Suite(
     .timeLimit(.minutes(50)),
     .inTime,
+    .removesOwnLabs,
     .checksExamples,
     .enabled(if: UnderTest.isWanted, "scripts/test --drills")
 )

@@ -9,6 +9,7 @@ import Testing
     .serialized,
     .timeLimit(.minutes(40)),
     .inTime,
+    .removesOwnLabs,
     .checksExamples,
     .enabled(if: UnderTest.isWanted, "scripts/test --drills")
 )

@@ -7,6 +7,7 @@ import Testing
     .serialized,
     .timeLimit(.minutes(40)),
     .inTime,
+    .removesOwnLabs,
     .enabled(if: UnderTest.isWanted, "scripts/test --drills")
 )
 struct TutorialSites {

@@ -8,6 +8,7 @@ import Testing
     .serialized,
     .timeLimit(.minutes(150)),
     .inTime,
+    .removesOwnLabs,
     .checksExamples,
     .enabled(if: UnderTest.isWanted, "scripts/test --drills")
 )

@@ -25,6 +25,8 @@ actor Labs {
     }
     private var state = State.down
     private var spoiled = 0
+    /// The labs that the current suite has created for itself.
+    private var own: Set<String> = []
 
     /// Three hosts with the weather estate applied and served.
     func weather() async throws -> TestLab {
@@ -54,6 +56,17 @@ actor Labs {
         guard !UnderTest.keepsLabs else { return }
         state = .down
         try await Self.down(Self.three)
+    }
+
+    /// Removes the labs that a suite has created for itself, including those of tests that failed half-way.
+    func removeOwn() async throws {
+        guard !UnderTest.keepsLabs else { return }
+        while let name = own.popFirst() { try await Self.down(name) }
+    }
+
+    private func recordCreation(of name: String) {
+        let isShared = name == Self.three || name == Self.one
+        if !isShared { own.insert(name) }
     }
 
     private static func makeWeather() async throws -> TestLab {
@@ -95,6 +108,7 @@ actor Labs {
 
     static func up(_ name: String, options: [String]) async throws -> TestLab {
         try await down(name)
+        await shared.recordCreation(of: name)
         let words = ["lab", "up", "--name", name] + options
         ExampleCheck.record(words, try await Shell.check(Command(UnderTest.binary, words, timeout: 1800)))
         return try await lab(name)
