@@ -35,6 +35,24 @@ extension TestLab {
             said
         }
         try await becomesWell(within: .seconds(90))
+        if name == Labs.three { try await warmBlog() }
+    }
+
+    /// Requests the front page from each container of the blog. A new container compiles WordPress during its first
+    /// request, which takes a busy machine longer than ``ask(_:path:edge:)`` waits.
+    private func warmBlog() async throws {
+        let script = """
+            for container in $(docker ps --quiet --filter name=blog_web); do
+                nsenter --net --target "$(docker inspect --format '{{.State.Pid}}' "$container")" \\
+                    curl --silent --fail --max-time 60 --output /dev/null \\
+                    -H 'Host: blog.weather.example' -H 'X-Forwarded-Proto: https' http://127.0.0.1/ || exit 1
+            done
+            """
+        for host in names {
+            try await eventually("the blog on \(host) serves its front page", within: .seconds(90)) {
+                try await on(host, script).succeeded
+            }
+        }
     }
 
     /// On failure it says what `trivet status` does.
