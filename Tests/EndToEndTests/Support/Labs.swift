@@ -3,7 +3,7 @@ import Glibc
 import Hosts
 import Planning
 
-/// The labs of the tests: made when the first test asks, taken away by the last one and by scripts/test.
+/// The labs of the tests, created on first use. `Leaving` removes the shared ones, and each suite removes its own.
 actor Labs {
     static let shared: Labs = {
         // A command that does not read all it is given would end the tests.
