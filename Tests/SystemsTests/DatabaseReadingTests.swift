@@ -158,6 +158,22 @@ import Testing
         #expect(decision.refusals.first?.next == "trivet db status")
     }
 
+    @Test func `a healthy cluster that does not list its databases is not taken for finished`() {
+        let world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": .synced()])
+        let decision = Self.formation.decision(ObservedDatabases(members: world.seen, contents: nil))
+        #expect(decision.waiting == "MariaDB to list its databases and accounts")
+        #expect(decision.refusals.map(\.kind) == [.unreachable])
+    }
+
+    @Test func `a single server that is still starting is waited for, and the plan does not fail`() {
+        var goal = Self.formation.goal
+        goal.cluster.engine = .mariadb
+        let seen = ObservedDatabases(members: GaleraState(hosts: ["a": HostDatabase(unit: .starting)]), contents: nil)
+        let decision = DatabaseFormation(goal: goal).decision(seen)
+        #expect(decision.waiting == "MariaDB to list its databases and accounts")
+        #expect(decision.refusals.isEmpty)
+    }
+
     @Test func `a cluster that is to be bootstrapped gets its databases in the same plan`() {
         let world = GaleraWorld(hosts: ["a": .down(nil), "b": .down(nil), "c": .down(nil)])
         let actions = Self.formation.decision(ObservedDatabases(members: world.seen, contents: nil)).actions

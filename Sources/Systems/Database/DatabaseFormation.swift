@@ -38,9 +38,19 @@ package struct DatabaseFormation: Sendable {
         let isNew = decision.actions.contains { if case .member(.bootstrap) = $0 { true } else { false } }
         if let contents = seen.contents ?? (isNew || isFresh(seen) ? DatabaseContents() : nil) {
             decision.actions += contents.actions(for: goal, isWhole: seen.isWhole).map { .content($0) }
+        } else if decision.waiting == nil, !seen.members.hosts.isEmpty {
+            // Without the list, a missing database would look like nothing to do.
+            decision.waiting = "MariaDB to list its databases and accounts"
+            if seen.members.hosts.values.contains(where: \.isSynced) { decision.refusals.append(Self.unlisted) }
         }
         return decision
     }
+
+    private static let unlisted = Failure(
+        .unreachable,
+        "MariaDB did not list its databases and accounts, so changes to them are missing from the plan",
+        next: "see `trivet db status`, then run the command again"
+    )
 
     private func members(_ seen: ObservedDatabases) -> Decision<DatabaseAction> {
         var decision = Decision<DatabaseAction>()

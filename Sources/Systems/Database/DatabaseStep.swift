@@ -30,7 +30,7 @@ package struct DatabaseStep: ClusterStep {
             try await database.awaitWork(of: { $0.delaysWrites }, isStopping: work.isStopping, report: work.report)
         default: break
         }
-        try await database.perform(action, seen)
+        try await database.perform(action, seen, work)
     }
 
     package func expecting(_ steps: [Plan.Step], in state: ObservedDatabases) -> ObservedDatabases {
@@ -50,7 +50,7 @@ package struct DatabaseStep: ClusterStep {
 package struct DatabaseDriver: Sendable {
     let goal: DatabaseGoal
     let hosts: any HostAccess
-    private let time: Stopwatch
+    let time: Stopwatch
 
     package init(_ goal: DatabaseGoal, _ hosts: any HostAccess, time: Stopwatch = Stopwatch()) {
         self.goal = goal
@@ -76,7 +76,7 @@ package struct DatabaseDriver: Sendable {
 
 /// Performs the planned actions on members, databases and accounts.
 extension DatabaseDriver {
-    func perform(_ action: DatabaseAction, _ seen: ObservedDatabases) async throws {
+    func perform(_ action: DatabaseAction, _ seen: ObservedDatabases, _ work: StepContext) async throws {
         switch action {
         case .member(.bootstrap(let host)): try await bootstrap(host)
         case .member(.join(let host, let donors)):
@@ -96,11 +96,7 @@ extension DatabaseDriver {
         case .member(.stop(let host, _)): try await on(host, DatabaseCommands.stop, "stopping MariaDB failed")
         case .member(.recover(let host, let missing)), .member(.revive(let host, let missing)):
             try await recover(host, without: missing)
-        case .content(let action):
-            guard let host = goal.cluster.members.first(where: { seen.members.hosts[$0.host]?.isSynced == true }) else {
-                throw Failure(.unreachable, "no database member accepts writes", next: "trivet db status")
-            }
-            try await runSQL(DatabaseStatements.make(action), on: host.host)
+        case .content(let action): try await change(action, seen.members, work)
         }
     }
 
@@ -221,7 +217,7 @@ extension DatabaseDriver {
         return seen
     }
 
-    private func runSQL(_ statements: Secret, on host: String) async throws {
+    func runSQL(_ statements: Secret, on host: String) async throws {
         try await on(host, DatabaseCommands.run(statements), "MariaDB rejected the statement")
     }
 

@@ -1,0 +1,42 @@
+import Escaping
+import Planning
+
+/// Creates databases and accounts, also while the cluster briefly loses its quorum.
+extension DatabaseDriver {
+    /// How long to wait for a quorum. The agents restore one in under a minute if all members are reachable.
+    private static let quorumPatience = Duration.seconds(120)
+
+    /// Runs the action on a synced member. Its statements are idempotent, so they can be repeated on any member.
+    func change(_ action: DatabaseContents.Action, _ seen: GaleraState, _ work: StepContext) async throws {
+        var members = seen
+        var rejection = Failure(.unreachable, "no database member accepts writes", next: "trivet db status")
+        guard syncedHost(in: members) != nil else { throw rejection }
+        try await time.poll(within: Self.quorumPatience, every: .seconds(1)) { reason in
+            await work.report("waiting for \(reason)")
+        } until: {
+            if let host = syncedHost(in: members) {
+                do {
+                    return .done(try await runSQL(DatabaseStatements.make(action), on: host))
+                } catch let failure as Failure where failure.isLossOfQuorum {
+                    rejection = failure
+                }
+            }
+            guard !work.isStopping() else { throw rejection }
+            members = await see().members
+            return .waiting("the database cluster to accept writes again")
+        } late: { _ in
+            throw rejection
+        }
+    }
+
+    private func syncedHost(in members: GaleraState) -> String? {
+        goal.cluster.members.map(\.host).first { members.hosts[$0]?.isSynced == true }
+    }
+}
+
+extension Failure {
+    /// Whether the member had no quorum when the statement arrived (1047), or lost it during the statement (1213).
+    fileprivate var isLossOfQuorum: Bool {
+        ["ERROR 1047 ", "ERROR 1213 "].contains { code in words?.containsBytes(code) == true }
+    }
+}
