@@ -10,7 +10,7 @@ private final class Members: HostAccess {
     let failures: [Failure] = []
     /// The hosts that were sent a statement, in order.
     let asked = Mutex<[String]>([])
-    /// What each host's client prints when it rejects a statement.
+    /// MariaDB's error message, by host name. A host without an entry accepts every statement.
     private let errors: [String: String]
     private let others: HostDatabase
 
