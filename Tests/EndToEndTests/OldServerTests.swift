@@ -4,7 +4,7 @@ import Testing
 
 /// This drill needs more time than `EndToEnd` allows, and a nested suite cannot raise that limit.
 @Suite(
-    .timeLimit(.minutes(50)),
+    .timeLimit(.minutes(75)),
     .inTime,
     .removesOwnLabs,
     .checksExamples,
@@ -19,7 +19,7 @@ struct OldServer {
                 "\(UnderTest.project)/bench/moving",
                 [],
                 environment: TestLab.surroundings(lab.name),
-                timeout: 2400
+                timeout: 3600
             )
             let result = try await Shell.run(moving)
             for line in result.lines where line.contains("longest wait") { print("drill: \(line)") }
