@@ -1,6 +1,8 @@
+import Synchronization
 import Systems
 import TestSupport
 import Testing
+import Timeouts
 
 @testable import Agent
 
@@ -15,6 +17,47 @@ struct PeersTests {
             )
         }
         return Peers(all: peers, deadline: deadline)
+    }
+
+    /// A peer that gives `failure` to the first request for `target`, and works normally otherwise.
+    static func stub(
+        failingFirst target: String,
+        with failure: StubServer.Answer,
+        _ answer: @escaping @Sendable (StubServer.Request) -> StubServer.Answer
+    ) -> StubServer {
+        let hasFailed = Atomic(false)
+        return StubServer { request in
+            let isFirst = request.target == target && !hasFailed.exchange(true, ordering: .relaxed)
+            return isFirst ? failure : answer(request)
+        }
+    }
+
+    @Test func `a decision waits for a peer that is too slow for a report`() async throws {
+        // The response takes five seconds, which is more than the first request waits.
+        let slow = StubServer { _ in .trickle(Array(repeating: "", count: 50) + [#"["a"]"#]) }
+        defer { slow.stop() }
+        let replies = await Self.peers([slow]).insist(AgentRoute<NoContent, [String]>(.get, "/v1/x"))
+        #expect(replies.map(\.value) == [["a"]])
+    }
+
+    @Test func `a decision asks a working peer once, and a failing one twice`() async throws {
+        let good = StubServer { _ in .json(#"["a"]"#) }
+        let broken = StubServer { _ in .json("broken", status: 500) }
+        defer { for stub in [good, broken] { stub.stop() } }
+        let peers = Self.peers([good, broken], deadline: .seconds(60))
+        let replies = await peers.insist(AgentRoute<NoContent, [String]>(.get, "/v1/x"))
+        #expect(replies.map(\.value) == [["a"], nil])
+        #expect([good, broken].map(\.requests.count) == [1, 2])
+    }
+
+    @Test func `the error for a silent peer names the time that was waited, with the timeout factor`() async throws {
+        let silent = StubServer { _ in .silence }
+        defer { silent.stop() }
+        let replies = await TimeoutFactor.$override.withValue(4) {
+            await Self.peers([silent], deadline: .milliseconds(250)).ask(AgentRoute<NoContent, [String]>(.get, "/v1/x"))
+        }
+        let failure = #expect(throws: Peers.Failure.self) { try replies[0].answer.get() }
+        #expect(failure?.description == "its agent did not respond within 1.0 seconds")
     }
 
     @Test func `a peer that never answers is told as such, and holds up nobody`() async throws {

@@ -63,6 +63,42 @@ struct VolumeCopyReservationTests {
         }
     }
 
+    /// Returns why a copy into a volume on CephFS is refused. One that passes the check of its users fails at the
+    /// next step, because the directory is not really on CephFS.
+    private static func refusal(isExclusive: Bool, peer: StubServer) async throws -> String {
+        let docker = VolumeFixture.docker([])
+        defer { for stub in [docker, peer] { stub.stop() } }
+        let fixture = try VolumeFixture(
+            config: VolumeConfig(engine: .ceph, volumes: ["site_pages": .init(exclusive: isExclusive)]),
+            docker: VolumeFixture.client(docker),
+            peers: PeersTests.peers([peer], deadline: .seconds(60)),
+            mounts: VolumeFilesTests.ceph
+        )
+        var words = ""
+        try await fixture.run { () async throws in
+            let error = await #expect(throws: (any Error).self) { _ = try await filling(fixture).begin("site_pages") }
+            words = error.map { "\($0)" } ?? ""
+        }
+        return words
+    }
+
+    @Test func `a host that fails one request is asked again, and its container is named`() async throws {
+        let peer = PeersTests.stub(failingFirst: "/v1/volumes/users", with: .json("busy", status: 500)) { _ in
+            .json(#"{"site_pages":[{"host":"merlin","container":"c7","isRunning":true}]}"#)
+        }
+        #expect(try await Self.refusal(isExclusive: false, peer: peer).contains("used by the container c7 on merlin"))
+    }
+
+    @Test func `a host that keeps failing may use a shared volume`() async throws {
+        let words = try await Self.refusal(isExclusive: false, peer: StubServer { _ in .json("broken", status: 500) })
+        #expect(words.contains("cannot determine whether peer0 uses the volume site_pages"))
+    }
+
+    @Test func `a host that fails does not hold up a copy into an exclusive volume`() async throws {
+        let words = try await Self.refusal(isExclusive: true, peer: StubServer { _ in .json("broken", status: 500) })
+        #expect(words.contains("not on the configured file system"))
+    }
+
     @Test func `a copy that was killed lets go by itself, one that still writes does not`() async throws {
         let docker = VolumeFixture.docker([])
         defer { docker.stop() }

@@ -63,8 +63,18 @@ struct VolumeTrashTests {
     @Test func `a host that does not answer may use the volume`() async throws {
         let silent = StubServer { _ in .silence }
         defer { silent.stop() }
-        let words = try await Self.refusal(peers: PeersTests.peers([silent]))
+        let words = try await Self.refusal(peers: PeersTests.peers([silent], deadline: .milliseconds(200)))
         #expect(words.contains("cannot determine whether peer0 uses"))
+    }
+
+    @Test(arguments: ["/v1/volumes/users", "/v1/volumes/holds"])
+    func `a host that fails one request is asked again`(failing: String) async throws {
+        let stub = PeersTests.stub(failingFirst: failing, with: .json("Docker is busy", status: 500)) { request in
+            .json(request.target == "/v1/volumes/holds" ? #"{"host":"peer0","isSure":true,"held":["a"]}"# : "{}")
+        }
+        defer { stub.stop() }
+        let words = try await Self.refusal(peers: PeersTests.peers([stub], deadline: .seconds(60)))
+        #expect(words == "the volume a is in use on peer0")
     }
 
     @Test(arguments: [

@@ -59,8 +59,25 @@ struct Peers: Sendable {
 
     /// Queries all peers in parallel, and returns their replies in the order of the estate's hosts.
     func ask<Value: Decodable & Sendable>(_ route: AgentRoute<NoContent, Value>) async -> [Reply<Value>] {
+        await collect { await ask($0, route, NoContent()) }
+    }
+
+    /// Queries all peers for a decision that needs every response. A peer that fails gets a second request and six
+    /// times as long to respond, because it may be busy or its agent may be restarting.
+    func insist<Value: Decodable & Sendable>(_ route: AgentRoute<NoContent, Value>) async -> [Reply<Value>] {
+        await collect { peer in
+            let first = await ask(peer, route, NoContent())
+            guard case .failure = first else { return first }
+            guard (try? await Task.sleep(for: TimeoutFactor.stretch(Duration.seconds(1)))) != nil else { return first }
+            return await ask(peer, route, NoContent(), within: deadline * 6)
+        }
+    }
+
+    private func collect<Value: Sendable>(
+        _ query: @escaping @Sendable (Peer) async -> Result<Value, Failure>
+    ) async -> [Reply<Value>] {
         await withTaskGroup(of: Reply<Value>.self) { group in
-            for peer in all { group.addTask { Reply(peer: peer, answer: await ask(peer, route, NoContent())) } }
+            for peer in all { group.addTask { Reply(peer: peer, answer: await query(peer)) } }
             var replies: [String: Reply<Value>] = [:]
             for await reply in group { replies[reply.peer.name] = reply }
             return all.compactMap { replies[$0.name] }
@@ -153,7 +170,7 @@ struct Peers: Sendable {
             }
             return .success(try AgentBody.decode(answer.body))
         } catch Wire.Failure.timedOut {
-            return .failure(Failure(description: "its agent did not respond within \(deadline)"))
+            return .failure(Failure(description: "its agent did not respond within \(TimeoutFactor.stretch(deadline))"))
         } catch Wire.Failure.unreachable(let words) {
             return .failure(Failure(description: "its agent cannot be reached: \(words)"))
         } catch {

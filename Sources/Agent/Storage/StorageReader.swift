@@ -4,6 +4,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Systems
+import Timeouts
 
 /// Queries Ceph on demand for the state of shared storage.
 struct StorageReader: Sendable {
@@ -38,7 +39,7 @@ struct StorageReader: Sendable {
             let isLate = (error as? Ceph.Failure)?.code == .timedOut
             let (files, isAlone) = await others
             return .unanswered(
-                isLate ? "no response within \(patience.components.seconds) s" : "\(error)",
+                isLate ? "no response within \(TimeoutFactor.stretch(patience).components.seconds) s" : "\(error)",
                 isLate: isLate,
                 files: [await watch.status] + files,
                 isAlone: isAlone,

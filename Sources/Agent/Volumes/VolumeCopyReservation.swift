@@ -1,3 +1,4 @@
+import AgentAPI
 import Estate
 import Planning
 import Systems
@@ -16,21 +17,7 @@ struct VolumeCopyReservation: Sendable {
     /// - Returns: the volume's path.
     func begin(_ name: String) async throws -> String {
         let config = try files.config()
-        let seen = await reader.estate()
-        // Unresponsive peers do not matter for an exclusive volume, because its lock shows whether they use it.
-        let counted = seen.missing.filter { host, _ in
-            host == reader.host || (config.engine == .ceph && !config.isExclusive(name))
-        }
-        if let (host, why) = counted.min(by: { $0.key < $1.key }) {
-            throw Planning.Failure(
-                .refused,
-                "cannot determine whether \(host) uses the volume \(name)",
-                words: why,
-                next: "run `trivet status` to check that host"
-            )
-        }
-        let place = reader.place(config)
-        let users = seen.volumes.filter { $0.name == name && $0.host == place }.flatMap(\.users)
+        let users = try await ownUsers(of: name) + peerUsers(of: name, config)
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: false) { throw refusal }
         if try await !files.exists(name, within: 10) {
             guard let entry = config.volumes[name] else {
@@ -53,5 +40,22 @@ struct VolumeCopyReservation: Sendable {
         try await reader.keeper.unmount(name, id: HeldVolumes.copy)
         guard let detail else { return }
         await journal.note(who: who, what: JournalEntry.What.volumeFilled, subject: name, detail: detail)
+    }
+
+    private func ownUsers(of name: String) async throws -> [VolumeStatus.User] {
+        do {
+            return try await reader.users()[name] ?? []
+        } catch {
+            throw Planning.Failure.unknownUse(of: name, on: reader.host, why: "\(error)")
+        }
+    }
+
+    private func peerUsers(of name: String, _ config: VolumeConfig) async throws -> [VolumeStatus.User] {
+        guard config.engine == .ceph else { return [] }
+        // Unresponsive peers do not matter for an exclusive volume, because its lock shows whether they use it.
+        if config.isExclusive(name) {
+            return await reader.peers.ask(VolumesAPI.users).flatMap { $0.value?[name] ?? [] }
+        }
+        return try await reader.peers.insist(VolumesAPI.users).flatMap { try $0.evidence(about: name)[name] ?? [] }
     }
 }

@@ -19,9 +19,7 @@ struct VolumeHandlers: Sendable {
     func add(to router: Router<BasicRequestContext>) {
         router.serve(VolumesAPI.host) { _ in await reader.own() }
         router.serve(VolumesAPI.estate) { _ in await reader.estate() }
-        router.serve(VolumesAPI.users) { _ in
-            try await reader.users(within: reader.patience)
-        }
+        router.serve(VolumesAPI.users) { _ in try await reader.users() }
         router.serve(VolumesAPI.holds) { _ in
             let holds = await reader.keeper.holds()
             return HostHolds(host: reader.host, isSure: holds.isSure, held: holds.held)

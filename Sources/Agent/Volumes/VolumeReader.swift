@@ -18,11 +18,14 @@ struct VolumeReader: Sendable {
     let meter: VolumeMeter
     let docker: Docker.Client
     let peers: Peers
-    /// The timeout for each local query, in seconds. It is shorter than the time that peers wait for the response.
+    /// The timeout for each local query of a report, in seconds. Peers wait a little longer for the response.
     var patience = 1.2
 
     /// Returns the host that stores the volumes, or nil with CephFS, where all hosts share them.
     func place(_ config: VolumeConfig) -> String? { config.engine == .directory ? host : nil }
+
+    /// Returns this host's containers for a decision about a volume. It waits longer for Docker than a report does.
+    func users() async throws -> Users { try await users(within: max(10, patience)) }
 
     func users(within seconds: Double) async throws -> Users {
         try await withDeadline(seconds: seconds) {
@@ -93,6 +96,27 @@ struct VolumeReader: Sendable {
             }
         }
         return EstateVolumes(merging: hosts, missing: missing)
+    }
+}
+
+extension Peers.Reply {
+    /// Returns what the peer reported about its use of a volume, and throws if it reported nothing.
+    func evidence(about volume: String) throws -> Value {
+        switch answer {
+        case .success(let value): return value
+        case .failure(let failure): throw Planning.Failure.unknownUse(of: volume, on: peer.name, why: "\(failure)")
+        }
+    }
+}
+
+extension Planning.Failure {
+    static func unknownUse(of volume: String, on host: String, why: String) -> Planning.Failure {
+        Planning.Failure(
+            .refused,
+            "cannot determine whether \(host) uses the volume \(volume)",
+            words: why,
+            next: "run `trivet status` to check that host"
+        )
     }
 }
 

@@ -21,7 +21,7 @@ struct VolumeTrash: Sendable {
     @discardableResult
     func remove(_ name: String, who: String, isDocker: Bool = false) async throws -> RemovedVolume? {
         let config = try files.config()
-        let users = isDocker ? [] : try await reader.users(within: max(10, reader.patience))[name] ?? []
+        let users = isDocker ? [] : try await reader.users()[name] ?? []
         try await refuse(users, of: name, isShared: config.engine == .ceph)
         let seconds = Int(now().timeIntervalSince1970)
         let found = try await keeper.alone(with: name) { try await files.remove(name, now: seconds) }
@@ -39,7 +39,7 @@ struct VolumeTrash: Sendable {
     /// Renames `other` to `name`, and keeps the replaced volume under the name `aside`.
     func replace(_ name: String, by other: String, keeping aside: String, who: String) async throws {
         let config = try files.config()
-        let users = try await reader.users(within: max(10, reader.patience))
+        let users = try await reader.users()
         for one in [name, other] {
             try await refuse(users[one] ?? [], of: one, isShared: config.engine == .ceph, isStaying: one == name)
         }
@@ -94,20 +94,18 @@ struct VolumeTrash: Sendable {
         isStaying: Bool = false
     ) async throws {
         var users = users
-        let others =
-            isShared ? await peers.ask(VolumesAPI.users) : []
+        let others = isShared ? await peers.insist(VolumesAPI.users) : []
         for reply in others { users += reply.value?[name] ?? [] }
         // Check containers first, so that the error can name them. The later check of recorded mounts catches starting
         // ones.
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: !isStaying) { throw refusal }
-        for reply in others { _ = try requireResponse(by: reply.peer, reply.answer) }
+        for reply in others { _ = try reply.evidence(about: name) }
         if isShared { try await checkPeerHolds(of: name) }
     }
 
     private func checkPeerHolds(of name: String) async throws {
-        let holds = await peers.ask(VolumesAPI.holds)
-        for reply in holds {
-            let holds = try requireResponse(by: reply.peer, reply.answer)
+        for reply in await peers.insist(VolumesAPI.holds) {
+            let holds = try reply.evidence(about: name)
             guard holds.isSure else {
                 throw Planning.Failure(
                     .refused,
@@ -122,19 +120,6 @@ struct VolumeTrash: Sendable {
                     next: "trivet volume list"
                 )
             }
-        }
-    }
-
-    private func requireResponse<Value>(by peer: Peers.Peer, _ answer: Result<Value, Peers.Failure>) throws -> Value {
-        switch answer {
-        case .success(let value): return value
-        case .failure(let failure):
-            throw Planning.Failure(
-                .refused,
-                "cannot determine whether \(peer.name) uses the volume",
-                words: failure.description,
-                next: "run `trivet status` to check that host"
-            )
         }
     }
 }

@@ -206,7 +206,7 @@ extension Registry {
                     headers: headers + (authorization.map { [("Authorization", $0)] } ?? [])
                 )
             } catch Wire.Failure.timedOut {
-                throw Failure.unreachable("no response within \(deadline)")
+                throw Failure.unreachable("no response within \(TimeoutFactor.stretch(deadline))")
             } catch Wire.Failure.unreachable(let words) {
                 throw Failure.unreachable(words)
             } catch {
