@@ -3,7 +3,7 @@ import Planning
 
 /// Creates databases and accounts, also while the cluster briefly loses its quorum.
 extension DatabaseDriver {
-    /// How long to wait for a quorum. The agents restore one in under a minute if all members are reachable.
+    /// How long to wait for the agents to restore a lost quorum, which they do if all members are reachable.
     private static let quorumPatience = Duration.seconds(120)
 
     /// Runs the action on a synced member. Its statements are idempotent, so they can be repeated on any member.
