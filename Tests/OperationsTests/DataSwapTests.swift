@@ -68,6 +68,27 @@ import Testing
         #expect(estate.now.services["site_web"]?.replicas == 2)
     }
 
+    @Test func `it waits for an agent that responds late`() async throws {
+        let estate = Self.estate { $0.lateAgents = ["b", "b"] }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(estate.said.first == "waiting for the agent of b to respond")
+    }
+
+    @Test(arguments: [false, true])
+    func `it changes nothing while an agent stays silent, and does not wait for a host that is down`(isDown: Bool) async
+    {
+        let estate = Self.estate { state in
+            state.lateAgents = Array(repeating: "b", count: 1000)
+            state.down = isDown ? ["b"] : []
+        }
+        estate.connect()
+        let failures = await Self.failures { try await Self.replace(estate) }
+        #expect(failures.map(\.what) == ["b does not respond, and may be using the volume site_pages"])
+        #expect(estate.said.contains("waiting for the agent of b to respond") == !isDown)
+        #expect(estate.now.volumes == ["site_pages", "copy"])
+        #expect(estate.now.services["site_web"]?.replicas == 2)
+    }
+
     @Test func `a name that is taken leaves all as it was, and the services run again`() async {
         let estate = Self.estate { $0.volumes.insert("old") }
         let failures = await Self.failures { try await Self.replace(estate) }

@@ -46,7 +46,8 @@ struct VolumeExchange: DataExchange {
         existed = has(replacement.name, all)
     }
 
-    /// Lists the volumes, after waiting up to a minute for the containers of a removed stack to release `other`.
+    /// Lists the volumes. It waits up to a minute for the containers of a removed stack to release `other`, and for
+    /// slow agents to report whether they use it.
     private static func volumes(onceFree other: String, services: [Docker.Service], _ access: StoreAccess) async throws
         -> EstateVolumes
     {
@@ -54,8 +55,12 @@ struct VolumeExchange: DataExchange {
         return try await access.time.poll(within: .seconds(60), every: .seconds(1), telling: { access.say($0) }) {
             let all = try await access.hosts.ask(VolumesAPI.estate)
             let isUsed = all.volumes.contains { $0.name == other && !$0.users.isEmpty }
-            return isUsed && !hasOwner
-                ? .waiting("waiting for the containers that use \(other) to exit") : .done(all)
+            if isUsed, !hasOwner { return .waiting("waiting for the containers that use \(other) to exit") }
+            let isShared = all.volumes.contains { $0.name == other && $0.host == nil }
+            guard isShared, let slow = all.missing.keys.filter(access.hosts.reachable.contains).min() else {
+                return .done(all)
+            }
+            return .waiting("waiting for the agent of \(slow) to respond")
         } late: { _ in
             try await access.hosts.ask(VolumesAPI.estate)
         }

@@ -52,6 +52,8 @@ final class FakeEstate: HostAccess {
         var databases: Set<String> = []
         /// So often a volume cannot be replaced yet.
         var usedFor = 0
+        /// For each of the next reports on the volumes, the host whose agent responds too late.
+        var lateAgents: [String] = []
         /// The next replacement of this volume crashes between its two renames.
         var crashesWhileRenaming: String?
         /// No request is heard any more, as if the operator's command had been killed.
@@ -153,7 +155,8 @@ final class FakeEstate: HostAccess {
             case "/v1/estate": return try text(status(state))
             case "/v1/estate/volumes":
                 let volumes = state.volumes.sorted().map { VolumeStatus(name: $0) }
-                return try text(EstateVolumes(engine: .ceph, volumes: volumes, removed: []))
+                let missing = state.lateAgents.popLast().map { [$0: "its agent did not respond"] } ?? [:]
+                return try text(EstateVolumes(engine: .ceph, volumes: volumes, removed: [], missing: missing))
             case "/v1/volumes/replace":
                 return try text(state.replace(try StatusCoding.decoder().decode(VolumeRequest.self, from: body)))
             case "/v1/backups?dumps=true": return try text(HostBackups(host: host, records: state.records(of: host)))
