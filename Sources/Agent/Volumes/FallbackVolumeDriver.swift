@@ -43,13 +43,26 @@ package enum FallbackVolumeDriver {
 
     private static func waitForAgent(_ environment: [String: String]) async {
         let agent = AgentClient(deadline: .seconds(1))
+        await waitForAgent(
+            isDriverUp: { await isAnswered(at: VolumeDriver.socket) },
+            isAgentUp: { (try? await agent.get(StatusAPI.health)) != nil },
+            reportReady: { ServiceManager.notify("READY=1", environment: environment) }
+        )
+    }
+
+    /// Returns when the agent responds. It reports readiness first, even if the fallback driver never got to respond,
+    /// because systemd marks a service as failed that exits without that report.
+    static func waitForAgent(isDriverUp: () async -> Bool, isAgentUp: () async -> Bool, reportReady: () -> Void) async {
         var isReady = false
         while !Task.isCancelled {
-            if !isReady, await isAnswered(at: VolumeDriver.socket) {
-                ServiceManager.notify("READY=1", environment: environment)
+            if !isReady, await isDriverUp() {
+                reportReady()
                 isReady = true
             }
-            if (try? await agent.get(StatusAPI.health)) != nil { return }
+            if await isAgentUp() {
+                if !isReady { reportReady() }
+                return
+            }
             guard (try? await Task.sleep(for: .milliseconds(isReady ? 1000 : 100))) != nil else { return }
         }
     }
