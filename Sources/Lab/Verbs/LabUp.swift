@@ -38,13 +38,15 @@ package struct LabUp: Sendable {
     private func prepareVirtualMachines(_ request: LabRequest) async throws -> VirtualMachines? {
         guard !request.virtualHosts.isEmpty else { return nil }
         let image = try await BaseSystemBuilder(paths: store.paths, progress: progress).image(request.system)
-        let hosts = try request.hosts()
+        let hosts = try request.hosts().filter(request.virtualHosts.contains)
+        // Only the virtual machines divide the cores among them. Containers use whatever is free.
+        let cores = ProcessInfo.processInfo.activeProcessorCount / max(1, hosts.count)
         let machines = VirtualMachines(
-            hosts: hosts.filter(request.virtualHosts.contains),
+            hosts: hosts,
             image: request.system.imageDirectory,
             accelerator: await VirtualPower.accelerator(for: image),
             memory: request.virtualMemory,
-            processors: min(4, max(1, ProcessInfo.processInfo.activeProcessorCount / hosts.count))
+            processors: min(4, max(1, cores))
         )
         if machines.accelerator == .emulation {
             progress.say(
