@@ -1,5 +1,7 @@
+import Foundation
 import Hosts
 import Planning
+import Systems
 import Testing
 
 extension EndToEnd.StorageFailures {
@@ -26,9 +28,9 @@ extension EndToEnd.StorageFailures {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await lab.ledger(through: lab.names, first: 71_000_000) {
+                let start = Date.now
                 for host in lab.names.dropFirst() { try await lab.lab("cut", host) }
-                // The partition must last long enough for every host to fence itself.
-                try await Task.sleep(for: .seconds(25))
+                for host in lab.names { try await lab.awaitFence(on: host, since: start) }
                 try await lab.lab("heal", "--all")
                 try await lab.awaitWrite(on: lab.names, after: "the partition healed")
                 try await lab.becomesWell(within: .seconds(120))
@@ -75,6 +77,15 @@ extension EndToEnd.AgentAlive {
 }
 
 extension TestLab {
+    /// Waits until the host has noticed that it is cut off, and has killed its users of exclusive volumes.
+    fileprivate func awaitFence(on host: String, since start: Date) async throws {
+        let events = "http://agent/v1/events?since=\(Int(start.timeIntervalSince1970))"
+        try await eventually("\(host) fences itself", within: .seconds(60)) {
+            try await on(host, "curl -s --unix-socket /run/trivet/agent.sock '\(events)'").output
+                .contains("\"\(JournalEntry.What.cutOff)\"")
+        }
+    }
+
     /// Disconnects a host for 3 s, and leaves it connected for 5 s.
     fileprivate func flap(_ name: String, times: Int = 1) async throws {
         for _ in 0..<times {
