@@ -3,7 +3,7 @@ import Hosts
 import Planning
 import Testing
 
-/// Drills on virtual machines with Debian's own kernel. Under emulation each takes about an hour of an idle machine.
+/// Drills on virtual machines with Debian's own kernel. Under emulation each takes up to an hour of an idle machine.
 @Suite(
     .serialized,
     .timeLimit(.minutes(150)),
