@@ -195,6 +195,14 @@ struct VerdictTests {
         ),
     ]
 
+    @Test(arguments: [("Docker does not respond", 1), ("Docker refused the connection", 2)])
+    func `the error of a silent Docker is listed only if it says more`(error: String, lines: Int) {
+        var hosts = Self.estate(3, stopped: "h3")
+        hosts[2].problem = error
+        let status = EstateStatus(estate: "home", at: .now, hosts: hosts, services: [], routes: [])
+        #expect(status.verdict.problems.count { $0.contains("Docker") } == lines)
+    }
+
     @Test(arguments: cases) func `the first line tells what is wrong and whether a host can fail`(_ example: Case) {
         let verdict = Verdict.judge(
             hosts: example.hosts,

@@ -24,7 +24,7 @@ struct DockerReader: Sendable {
             try await docker.nodes()
         }
         async let version = within(versionTimeout, "") { try await docker.version() }
-        switch await within(patience, "Docker does not respond", { try await docker.info() }) {
+        switch await within(patience, HostStatus.dockerIsSilent, { try await docker.info() }) {
         case .success(let info):
             status.docker = info.serverVersion
             // Count the running containers from the list, because the count in `docker info` is wrong after a power

@@ -76,7 +76,9 @@ package struct Verdict: Sendable, Equatable, Codable {
         } else if host.swarm?.role == .outside {
             found.add("\(host.name) is not part of the Swarm", as: .hostFailure)
         }
-        if let problem = host.problem { found.add("\(host.name): \(problem)", as: .hostFailure) }
+        if let problem = host.problem, problem != HostStatus.dockerIsSilent {
+            found.add("\(host.name): \(problem)", as: .hostFailure)
+        }
         found.add(host.files?.problem(of: host.name, now: host.clock), as: .hostFailure)
         for health in host.healthReports {
             found.add(health.problems, as: health.refusal == nil ? .degraded : .hostFailure)
