@@ -52,7 +52,7 @@ final class FakeEstate: HostAccess {
         var databases: Set<String> = []
         /// So often a volume cannot be replaced yet.
         var usedFor = 0
-        /// For each of the next reports on the volumes, the host whose agent responds too late.
+        /// Hosts whose agent times out. Each request for the volume list uses up one entry, and reports that timeout.
         var lateAgents: [String] = []
         /// The next replacement of this volume crashes between its two renames.
         var crashesWhileRenaming: String?
