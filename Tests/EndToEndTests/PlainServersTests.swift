@@ -6,7 +6,8 @@ import Testing
 extension EndToEnd.PlainServers {
     @Test func `init proposes files and a mesh, and a plan finds a blocked port before anything changes`() async throws
     {
-        let lab = try await Labs.up(PlainEstate.name, "--hosts", "3", "--rented")
+        _ = try await Labs.up(PlainEstate.name, "--hosts", "4", "--rented")
+        let lab = try await PlainEstate().lab
         try HostFile.remove("\(lab.directory)/trivet.yaml")
         try await lab.run(["init", "--yes", "--name", "plain"] + lab.hosts.map { "root@\($0.outside)" }).expect(0)
             .says("kestrel has no empty disk", "WireGuard connects them")
@@ -25,14 +26,12 @@ extension EndToEnd.PlainServers {
         let lab = estate.lab
         let authority = "ca: https://\(lab.internet):14000/dir, root: lab-authority.pem"
         try lab.edit("trivet.yaml", "edge: acme\n", "edge: { acme: { email: ops@weather.example, \(authority) } }\n")
+        try await estate.forwardSpareToFirstHost()
         try await lab.lab("start", "--all")
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
-        try await lab.addHello()
-        try lab.edit(
-            "trivet.yaml",
-            "routes: { hello.example",
-            "public_ports: { 2222: web:80 }, routes: { weather.example"
-        )
+        try await lab.pushHello()
+        try await estate.addHello(route: "weather.example")
+        try lab.edit("trivet.yaml", "    routes:", "    public_ports: { 2222: web:80 }\n    routes:")
         try await lab.trivet("apply", "--yes").expect(0)
         try await lab.on("kestrel", "seq 2000000 | dd of=\(PlainEstate.file) bs=1M iflag=fullblock conv=fsync").expect(
             0
@@ -46,6 +45,22 @@ extension EndToEnd.PlainServers {
         }
         try await lab.trivet("status").expect(0).says("survive the loss of any one host", "2222  hello_web  every host")
         try await lab.trivet("plan", "--exit-code").expect(0)
+    }
+
+    @Test func `a service learns the client's address through the PROXY protocol`() async throws {
+        let lab = try await PlainEstate().lab
+        let command = "[/bin/busybox, nc, -ll, -p, '25', -e, /bin/busybox, head, -n, '1']"
+        let service = "{ image: \"\(TestLab.images)/hello:1\", command: \(command), stop_signal: SIGKILL }"
+        try lab.write("echo.yaml", "services: { mail: \(service) }\n")
+        let stack = "  echo: { compose: echo.yaml, public_ports: { 25: { to: mail:25, proxy_protocol: true } } }\n"
+        try lab.edit("trivet.yaml", "stacks:\n", "stacks:\n\(stack)")
+        try await lab.trivet("apply", "--yes").expect(0)
+        for host in lab.hosts {
+            try await Shell.run(Command("bash", ["-c", "head -n 1 < /dev/tcp/\(host.outside)/25"], timeout: 60))
+                .expect(0).says("PROXY TCP4 \(lab.internet) ")
+        }
+        try lab.edit("trivet.yaml", stack, "")
+        try await lab.trivet("apply", "--yes").expect(0)
     }
 
     @Test func `keys are replaced, and a host restores its interface and routes`() async throws {
@@ -82,11 +97,57 @@ extension EndToEnd.PlainServers {
         try await lab.becomesWell(within: .seconds(120))
     }
 
+    @Test func `a file that was deleted is wiped, and built again from the other hosts`() async throws {
+        let estate = try await PlainEstate()
+        let lab = estate.lab
+        try await lab.trivet("host", "wipe", "merlin", "file", "--serial", "0").expect(1).says("keeps its data on")
+        try await lab.on("merlin", "systemctl stop 'ceph-osd@*' && rm /var/lib/trivet-ceph/block").expect(0)
+        try await eventually("the other hosts serve the files", within: .seconds(120), every: .seconds(1)) {
+            let said = try await lab.trivet("storage").words
+            return said.contains("shared storage is available") && said.contains("replicas are missing")
+        }
+        try await lab.trivet("plan").says("trivet host wipe merlin file")
+        try await lab.trivet("host", "wipe", "merlin", "file", "--serial", "0").expect(0).says("is empty")
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(0).says("create an OSD")
+        try await lab.becomesWell(within: .seconds(120))
+        try await estate.serves()
+    }
+
+    @Test func `a fourth host joins the mesh, and its key is forgotten when it leaves`() async throws {
+        let estate = try await PlainEstate()
+        let (lab, fourth) = (estate.lab, estate.spare)
+        let entry = "  \(fourth.host): { ssh: root@\(fourth.outside) }\n"
+        try lab.edit("trivet.yaml", "network:", "\(entry)network:")
+        try await lab.trivet("trust", fourth.host, "--yes").expect(0)
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(0).says("\(fourth.host) joins as worker")
+        let key = try await lab.on(fourth.host, "wg show trivet0 public-key").expect(0).lines[0]
+        try await lab.on("osprey", "wg show trivet0 peers").expect(0).says(key)
+        try await lab.on(fourth.host, "seq 2000000 | cmp - \(PlainEstate.file)").expect(0)
+
+        try await lab.trivet("host", "drain", fourth.host).expect(0)
+        try lab.edit("trivet.yaml", entry, "")
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(0).says("remove the node \(fourth.host)")
+        for host in lab.names { try await lab.on(host, "wg show trivet0 peers").expect(0).doesNotSay(key) }
+        try await lab.becomesWell(within: .seconds(120))
+    }
+
+    @Test func `a reboot withdraws a host's records, waits until they have expired, and restores them`() async throws {
+        let estate = try await PlainEstate()
+        let lab = estate.lab
+        try await PlainEstate.withCloud(beside: lab) { cloud in
+            try await estate.followHosts(at: cloud)
+            async let reboot = cloud.trivet("host", "reboot", "osprey")
+            try await estate.records(at: cloud, leadTo: ["kestrel", "merlin"])
+            try await estate.serves(through: ["osprey"])
+            try await reboot.expect(0).says("the DNS records of osprey to expire")
+            try await estate.records(at: cloud, leadTo: lab.names)
+        }
+    }
+
     @Test func `a lost host leaves DNS, and returns to it after its replacement`() async throws {
         let estate = try await PlainEstate()
         let lab = estate.lab
-        let cloud = try await Cloud.start(beside: lab)
-        do {
+        try await PlainEstate.withCloud(beside: lab) { cloud in
             try await estate.followHosts(at: cloud)
             let lost = try await lab.leader()
             try await lab.lab("kill", lost)
@@ -102,11 +163,19 @@ extension EndToEnd.PlainServers {
             try await cloud.trivet("host", "replace", lost, "--yes", "--fingerprint", fingerprint).expect(0)
             try await estate.records(at: cloud, leadTo: lab.names)
             try await estate.serves()
-        } catch {
-            try? await cloud.stop()
-            throw error
         }
-        try await cloud.stop()
+    }
+
+    @Test func `the estate is recovered from its backups onto new servers`() async throws {
+        let lab = try await PlainEstate().lab
+        try await Vault.beside(lab) { vault in
+            try lab.edit("trivet.yaml", PlainEstate.records, "")
+            try lab.append("backup: \(vault.place)\n")
+            try await lab.trivet("backup", "init", "--yes", timeout: 600).expect(0)
+            try await lab.trivet("backup", "run", timeout: 300).expect(0)
+            try await lab.recover(from: vault, onto: "--hosts", "4", "--rented")
+            try await PlainEstate().serves()
+        }
     }
 
     @Test func `one server grows into the mesh, and keeps its database`() async throws {
@@ -139,9 +208,48 @@ private struct PlainEstate {
     static let name = "test-plain"
     static let file = "/srv/trivet/volumes/hello_files/numbers"
 
-    let lab: TestLab
+    static let records = "dns: { cloudflare: !secret dns, records: true }, "
 
-    init() async throws { lab = try await Labs.lab(Self.name) }
+    /// The three hosts of the estate.
+    let lab: TestLab
+    /// A fourth server, which is not in the estate.
+    let spare: LabHostAnswer
+
+    init() async throws {
+        let hosts = try await Labs.lab(Self.name).hosts
+        lab = TestLab(name: Self.name, hosts: Array(hosts.prefix(3)))
+        spare = try #require(hosts.last)
+    }
+
+    static func withCloud(beside lab: TestLab, _ body: (Cloud) async throws -> Void) async throws {
+        let cloud = try await Cloud.start(beside: lab)
+        do { try await body(cloud) } catch {
+            try? await cloud.stop()
+            throw error
+        }
+        try await cloud.stop()
+    }
+
+    /// The lab's DNS leads to all its servers, so the certificate authority visits the spare one too.
+    func forwardSpareToFirstHost() async throws {
+        let rules = """
+            add table ip visit
+            add chain ip visit in { type nat hook prerouting priority -110; }
+            add chain ip visit out { type nat hook postrouting priority 90; }
+            add rule ip visit in tcp dport 80 dnat to \(lab.hosts[0].outside)
+            add rule ip visit out ct status dnat masquerade
+            """
+        try await lab.inNetwork(of: spare.host, "sysctl", "-w", "net.ipv4.ip_forward=1")
+        try await lab.inNetwork(of: spare.host, "nft", rules.replacing("\n", with: "; "))
+    }
+
+    /// Adds the example's Compose file with `trivet add`, as the README does.
+    func addHello(route: String) async throws {
+        let source = "/var/lib/trivet/lab/\(lab.name)/hello"
+        let copy = #"cp -rT "$0" "$1" && cd "$1" && mv hello.yaml compose.yaml && rm -f trivet.yaml"#
+        try await Shell.check(Command("sh", ["-c", copy, "\(UnderTest.project)/examples/one-host", source]))
+        try await lab.trivet("add", source, "--route", "\(route)=web:80", "--yes").expect(0)
+    }
 
     /// Waits until each host's public port delivers the whole file of 15 MB.
     func serves(through hosts: [String]? = nil) async throws {
@@ -181,14 +289,16 @@ private struct PlainEstate {
     }
 
     func followHosts(at cloud: Cloud) async throws {
-        for host in lab.hosts {
-            try await sendAgent(of: host.host, to: cloud)
-            // The lab's addresses are not routable, so they must be named.
-            try lab.edit("trivet.yaml", "root@\(host.outside),", "root@\(host.outside), public: \(host.outside),")
+        if try !lab.read("trivet.yaml").contains(Self.records) {
+            for host in lab.hosts {
+                try await sendAgent(of: host.host, to: cloud)
+                // The lab's addresses are not routable, so they must be named.
+                try lab.edit("trivet.yaml", "root@\(host.outside),", "root@\(host.outside), public: \(host.outside),")
+            }
+            try lab.edit("trivet.yaml", "acme: { ", "acme: { \(Self.records)")
+            try await lab.trivet("secret", "set", "dns", input: "test-token").expect(0)
         }
-        try lab.edit("trivet.yaml", "acme: { ", "acme: { dns: { cloudflare: !secret dns, records: true }, ")
-        try await lab.trivet("secret", "set", "dns", input: "test-token").expect(0)
-        try await cloud.trivet("apply", "--yes").expect(0).says("weather.example → this estate")
+        try await cloud.trivet("apply", "--yes").expect(0)
         try await records(at: cloud, leadTo: lab.names)
     }
 

@@ -13,8 +13,12 @@ extension TestLab {
             "trivet.yaml",
             estate + "stacks:\n  hello: { compose: hello.yaml, routes: { hello.example: web:80 } }\n"
         )
+        try await pushHello(from: project)
+    }
+
+    func pushHello(from project: String = UnderTest.project) async throws {
         try await on("kestrel", "apt-get install -y -q busybox-static", timeout: 300).expect(0)
-        let script = try String(contentsOfFile: "\(example)/image", encoding: .utf8)
+        let script = try String(contentsOfFile: "\(project)/examples/one-host/image", encoding: .utf8)
         try await on("kestrel", "cat > /root/image && bash /root/image", input: script).expect(0)
     }
 }
