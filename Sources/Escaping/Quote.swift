@@ -38,6 +38,14 @@ package enum Quote {
         "'" + text.escaping(["\\": #"\\"#, "'": "''", "\0": #"\0"#, "\r": #"\r"#]) + "'"
     }
 
+    /// Quotes a PostgreSQL database, role or extension name.
+    package static func postgresName(_ name: String) -> String { "\"" + name.replacingBytes("\"", with: "\"\"") + "\"" }
+
+    /// Returns a PostgreSQL string literal, which does not depend on `standard_conforming_strings`.
+    package static func postgresString(_ text: String) -> String {
+        "E'" + text.escaping(["\\": #"\\"#, "'": "''"]) + "'"
+    }
+
     /// Quotes a value for a MariaDB option file.
     package static func mariaDBOption(_ value: String) -> String {
         "\"" + value.escaping(["\\": #"\\"#, "\"": #"\""#, "\n": #"\n"#, "\r": #"\r"#]) + "\""

@@ -141,13 +141,13 @@ enum DatabaseReader {
         )
     }
 
-    private static func names(_ cursor: Cursor) -> [String] {
+    static func names(_ cursor: Cursor) -> [String] {
         (cursor.list("a list of databases, such as `[forum]`") ?? []).compactMap {
             $0.text("a database, such as `forum`")
         }
     }
 
-    private static func connections(_ cursor: Cursor) -> Int? {
+    static func connections(_ cursor: Cursor) -> Int? {
         cursor.text(
             "a number from 1 to 10000, such as `connections: 50`",
             where: { Int($0).map { (1...10_000).contains($0) } == true },
@@ -155,7 +155,7 @@ enum DatabaseReader {
         ).flatMap { Int($0) }
     }
 
-    private static func size(_ cursor: Cursor, _ key: String, least: Int) -> Int? {
+    static func size(_ cursor: Cursor, _ key: String, least: Int) -> Int? {
         let form = "a size of \(least >> 20)M or more, such as `\(key): 2G`"
         return cursor.text(
             form,

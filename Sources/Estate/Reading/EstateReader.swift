@@ -57,7 +57,7 @@ package enum EstateReader {
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
         "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance", "cloud",
-        "timeout_factor", "timezone", "logs",
+        "timeout_factor", "timezone", "logs", "postgres",
     ]
     private static let smallest = "`estate: my-estate` and `hosts: { box: local }`"
 
@@ -95,6 +95,7 @@ package enum EstateReader {
         if let cursor = mapping["jobs"] { estate.jobs = JobsReader.read(cursor, timezone: estate.timezone) }
         if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
         if let cursor = mapping["logs"] { estate.logs = LogSettingsReader.read(cursor) }
+        estate.postgres = mapping["postgres"].map { PostgresReader.read($0, hosts: estate.hosts) }
         estate.cloud = mapping["cloud"].flatMap(CloudReader.read)
         estate.timeoutFactor = mapping["timeout_factor"].flatMap(timeoutFactor) ?? 1
         EstateValidator(estate: estate, hosts: hosts, root: mapping).check()

@@ -6,7 +6,7 @@ extension EstateValidator {
     func monitoring() {
         dashboards()
         let stacks = Set(estate.stacks.map(\.name))
-        let databases = Set(estate.database?.databases.map(\.name) ?? [])
+        let databases = Set(estate.databaseNames)
         for item in root["watch"]?.items ?? [] {
             guard let source = item.mappingValue("fresh") else { continue }
             if let volume = source.mappingValue("volume"), case .scalar(let text, _) = volume.node.content,
@@ -20,7 +20,10 @@ extension EstateValidator {
             if let database = source.mappingValue("database"), case .scalar(let text, _) = database.node.content,
                 !databases.contains(text)
             {
-                database.fault("there is no database `\(text)`", "use a database from `database.databases`")
+                database.fault(
+                    "there is no database `\(text)`",
+                    "use a database from `database.databases` or `postgres.databases`"
+                )
             }
         }
     }

@@ -16,6 +16,7 @@ struct EstateValidator {
         vpnPorts()
         storage()
         database()
+        postgres()
         edge()
         wildcardCertificates()
         recordAddresses()

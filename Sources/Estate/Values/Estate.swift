@@ -8,8 +8,10 @@ package struct Estate: Sendable, Equatable {
     package var network: Network
     /// The storage settings, with the default engine filled in if the file sets none.
     package var storage: StorageSpec
-    /// The database settings, or nil if the estate has no databases.
+    /// MariaDB's settings, or nil if the estate does not use it.
     package var database: DatabaseSpec?
+    /// PostgreSQL's settings, or nil if the estate does not use it.
+    package var postgres: PostgresSpec?
     /// The credentials for external image registries.
     package var registries: [RegistryLogin]
     /// The built-in image registry, or nil for `registry: off`.

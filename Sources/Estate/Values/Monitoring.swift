@@ -245,6 +245,11 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case databaseMemberBehind = "DatabaseMemberBehind"
     case databaseSlowed = "DatabaseSlowed"
     case databaseConnections = "DatabaseConnections"
+    case postgresDown = "PostgresDown"
+    case postgresMemberMissing = "PostgresMemberMissing"
+    case postgresConnections = "PostgresConnections"
+    case postgresArchiveFails = "PostgresArchiveFails"
+    case postgresNeedsVacuum = "PostgresNeedsVacuum"
     case storageBroken = "StorageBroken"
     case storageWarns = "StorageWarns"
     case storageFull = "StorageFull"
@@ -268,7 +273,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     package var share: Double? {
         switch self {
         case .diskFull, .inodesFull: 0.92
-        case .databaseConnections, .registryFull: 0.8
+        case .databaseConnections, .postgresConnections, .registryFull: 0.8
         case .storageFull: 0.7
         case .volumeFull: 0.9
         case .routeErrors: 0.05

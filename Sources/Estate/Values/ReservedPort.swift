@@ -31,6 +31,13 @@ extension Estate {
             all.append(ReservedPort(3306...3307, "the database"))
             if database.engine == .galera { all += [4444, 4567, 4568].map { ReservedPort($0, "the database") } }
         }
+        if postgres != nil {
+            all += [
+                ReservedPort(PostgresSpec.port...PostgresSpec.serverPort, "PostgreSQL"),
+                ReservedPort(PostgresSpec.etcdPort...PostgresSpec.etcdPeerPort, "PostgreSQL's etcd"),
+                ReservedPort(PostgresSpec.patroniPort, "PostgreSQL's Patroni"),
+            ]
+        }
         if storage.engine == .ceph {
             all += [ReservedPort(3300, "Ceph"), ReservedPort(6789, "Ceph"), ReservedPort(cephPorts, "Ceph")]
         }
