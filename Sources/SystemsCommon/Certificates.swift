@@ -14,6 +14,9 @@ package struct CertificateRequest: Sendable {
     package var keyPath: String
     /// The Unix group that may read the key, in addition to root.
     package var group: String
+    /// Whether the system has an authority of its own, because its engine accepts any certificate of an authority that
+    /// it trusts.
+    package var hasOwnAuthority = false
 
     package init(
         names: [String],
@@ -52,6 +55,8 @@ package struct Certificates: Sendable {
     package var identity: String
     /// The CA certificates that hosts trust, in PEM. There are two while the certificate authority is being replaced.
     package var authority: String
+    /// The CA certificates in PEM of the systems that have an authority of their own.
+    package var ownAuthorities: [SystemName: String] = [:]
     /// The issued certificates, by host and then by system.
     package var hosts: [String: [SystemName: Issued]]
     /// The shared secret that lets the registries on different hosts continue each other's uploads.

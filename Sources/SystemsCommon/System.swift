@@ -85,6 +85,8 @@ package struct Design: Sendable {
     package var send: (@Sendable (_ directory: String, _ script: String, Host) async throws -> CommandResult)?
     /// The passwords that the database routers accept now, by host and then by user. A host without a router is absent.
     package var routerPasswords: [String: [String: [Secret]]] = [:]
+    /// The same for the routers of PostgreSQL.
+    package var postgresPasswords: [String: [String: [Secret]]] = [:]
     /// The Prometheus targets of all systems, collected while the hosts' desired state is computed.
     package var scrapeTargets: [ScrapeTarget] = []
 

@@ -206,7 +206,7 @@ extension Authority {
             return (host.name, Dictionary(pairs) { first, _ in first })
         }
         let backup = try backupKeys(of: estate.name).current
-        return Certificates(
+        var certificates = Certificates(
             identity: identity,
             authority: try trusted.map(Self.pem).joined(),
             hosts: Dictionary(issued) { first, _ in first },
@@ -220,6 +220,20 @@ extension Authority {
                 Secret(Data(derived("trivet tunnel \(number)").reveal().utf8).base64EncodedString())
             }
         )
+        certificates.ownAuthorities = try ownAuthorities(in: estate)
+        return certificates
+    }
+
+    /// Returns the trusted certificates of each ``SystemAuthority``. During a rotation they include the next one.
+    private func ownAuthorities(in estate: Estate) throws -> [SystemName: String] {
+        let keys = [key] + (renewal.isSigning ? [] : [nextKey].compactMap(\.self))
+        let systems = AllSystems.all.filter { system in
+            estate.hosts.contains { system.certificate(for: $0, in: estate)?.hasOwnAuthority == true }
+        }
+        return try systems.reduce(into: [:]) { all, system in
+            all[system.name] = try keys.map { try Self.pem(SystemAuthority(of: system.name, below: $0).certificate) }
+                .joined()
+        }
     }
 
     /// The credentials that hosts use for the backup repository and its server.
@@ -267,6 +281,8 @@ extension Authority {
         let alternatives =
             request.names.map { GeneralName.dnsName($0) }
             + request.addresses.map { GeneralName.ipAddress(Self.octets($0)) }
+        let own = request.hasOwnAuthority ? try SystemAuthority(of: system, below: key) : nil
+        let signer = own?.certificate ?? signer
         let signed = try X509.Certificate(
             version: .v3,
             serialNumber: .init(),
@@ -275,14 +291,14 @@ extension Authority {
             notValidAfter: until,
             issuer: signer.subject,
             subject: try DistinguishedName { CommonName(system.rawValue) },
-            signatureAlgorithm: .ecdsaWithSHA256,
             extensions: try X509.Certificate.Extensions {
                 Critical(BasicConstraints.notCertificateAuthority)
                 Critical(KeyUsage(digitalSignature: true))
                 try ExtendedKeyUsage(request.isClient ? [.serverAuth, .clientAuth] : [.serverAuth])
                 SubjectAlternativeNames(alternatives)
+                if let own { own.keyIdentifier }
             },
-            issuerPrivateKey: .init(key)
+            issuerPrivateKey: own?.key ?? .init(key)
         )
         let mark = Digest.sha256(try Self.pem(signer)).prefix(12)
         let names = (request.names + request.addresses).joined(separator: ",")
