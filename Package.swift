@@ -302,7 +302,10 @@ let package = Package(
             ],
             exclude: ["Golden"]
         ),
-        tests("Router", ["TestSupport", "RouterProtocol", logging, nioCore, nioEmbedded, nioHTTP, nioPosix]),
+        tests(
+            "Router",
+            ["TestSupport", "Hosts", "Planning", "RouterProtocol", logging, nioCore, nioEmbedded, nioHTTP, nioPosix]
+        ),
         tests("Import", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
         .testTarget(
             name: "FuzzTests",

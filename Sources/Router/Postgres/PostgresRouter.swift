@@ -1,0 +1,96 @@
+import Logging
+import NIOCore
+import NIOSSL
+import RouterProtocol
+
+/// The state of the router for PostgreSQL: its settings, the primary and the sessions. All of it lives on one event loop.
+final class PostgresRouter {
+    let logger: Logger
+    let tracker: PrimaryTracker
+    var accounts: ScramAccounts
+    private(set) var clientTLS: NIOSSLContext
+    private(set) var timeoutFactor: Int
+    private var sessions: [ObjectIdentifier: PostgresSession] = [:]
+
+    init(_ settings: PostgresRouterSettings, on loop: any EventLoop, logger: Logger) throws {
+        self.logger = logger
+        tracker = PrimaryTracker(dialer: try Self.dialer(settings, on: loop), logger: logger)
+        accounts = ScramAccounts(settings.passwords)
+        clientTLS = try Self.clientTLS(settings)
+        timeoutFactor = settings.timeoutFactor
+        tracker.onReplacement = { [weak self] in self?.cutSessions() }
+        tracker.follow(settings.members, with: tracker.dialer)
+    }
+
+    /// Uses new settings for later logins. If they cannot be loaded, nothing changes.
+    func reload(_ settings: PostgresRouterSettings) throws {
+        let dialer = try Self.dialer(settings, on: tracker.dialer.loop)
+        clientTLS = try Self.clientTLS(settings)
+        accounts.replace(settings.passwords)
+        timeoutFactor = settings.timeoutFactor
+        tracker.follow(settings.members, with: dialer)
+    }
+
+    var hasSessions: Bool { !sessions.isEmpty }
+
+    func accept(_ channel: any Channel) throws {
+        try channel.detectDeadPeer()
+        try channel.pipeline.syncOperations.addHandler(PostgresLoginHandler(channel, of: self))
+    }
+
+    func add(_ session: PostgresSession, until closed: EventLoopFuture<Void>) {
+        let id = ObjectIdentifier(session)
+        sessions[id] = session
+        closed.assumeIsolated().whenComplete { [self] _ in sessions.removeValue(forKey: id)?.cancelled() }
+    }
+
+    /// Cancels the statement of the session that has this key. Like PostgreSQL, it says nothing about a wrong key.
+    func cancel(_ key: [UInt8], done: @escaping () -> Void) {
+        guard let session = sessions.values.first(where: { $0.key == key }) else { return done() }
+        session.cancel(done: done)
+    }
+
+    /// Ends each session as soon as it is idle.
+    func drain() {
+        for session in sessions.values { session.drain() }
+    }
+
+    func stop() {
+        cutSessions()
+        tracker.stop()
+    }
+
+    private func cutSessions() {
+        for session in sessions.values { session.cut() }
+    }
+
+    private static func dialer(_ settings: PostgresRouterSettings, on loop: any EventLoop) throws -> PostgresDialer {
+        var configuration = TLSConfiguration.makeClientConfiguration()
+        configuration.trustRoots = .file(settings.authority)
+        let own = try identity(settings)
+        configuration.certificateChain = own.chain
+        configuration.privateKey = own.key
+        configuration.shutdownTimeout = .milliseconds(200)
+        return PostgresDialer(
+            loop: loop,
+            tls: try NIOSSLContext(configuration: configuration),
+            port: settings.memberPort,
+            timeout: .seconds(Int64(3 * settings.timeoutFactor))
+        )
+    }
+
+    private static func clientTLS(_ settings: PostgresRouterSettings) throws -> NIOSSLContext {
+        let (chain, key) = try identity(settings)
+        var configuration = TLSConfiguration.makeServerConfiguration(certificateChain: chain, privateKey: key)
+        configuration.minimumTLSVersion = .tlsv12
+        configuration.shutdownTimeout = .milliseconds(200)
+        return try NIOSSLContext(configuration: configuration)
+    }
+
+    private static func identity(_ settings: PostgresRouterSettings) throws
+        -> (chain: [NIOSSLCertificateSource], key: NIOSSLPrivateKeySource)
+    {
+        let chain = try NIOSSLCertificate.fromPEMFile(settings.certificate).map(NIOSSLCertificateSource.certificate)
+        return (chain, .privateKey(try NIOSSLPrivateKey(file: settings.key, format: .pem)))
+    }
+}

@@ -1,0 +1,119 @@
+import Logging
+import NIOCore
+
+/// Finds PostgreSQL's primary by asking the members, so that the way to it does not depend on the agent.
+final class PrimaryTracker {
+    typealias Primary = PrimaryChoice.Primary
+
+    /// A commit that changes no table. It returns once the standbys have it, and with it all earlier commits.
+    private static let proof = "SELECT pg_logical_emit_message(true, 'trivet', '')"
+    private static let usualPause = TimeAmount.seconds(1)
+    /// The pause between checks while there is no primary, or while it is slow to respond.
+    private static let urgentPause = TimeAmount.milliseconds(50)
+
+    private(set) var dialer: PostgresDialer
+    /// Called when the primary is no longer the server to which the sessions are connected.
+    var onReplacement: () -> Void = {}
+    private let logger: Logger
+    private var watches: [String: MemberRoleWatch] = [:]
+    private var choice = PrimaryChoice()
+    /// The latest primary. It is kept while there is none, because its sessions may still work.
+    private(set) var served: Primary?
+    private var nextCheck: Scheduled<Void>?
+    private var awaitingPrimary: [ObjectIdentifier: (Primary, _ address: String) -> Void] = [:]
+    private var awaitingProof: [() -> Void] = []
+    private var isProving = false
+
+    init(dialer: PostgresDialer, logger: Logger) {
+        self.dialer = dialer
+        self.logger = logger
+    }
+
+    /// - Parameter members: the address of each member, by name.
+    func follow(_ members: [String: String], with dialer: PostgresDialer) {
+        self.dialer = dialer
+        for (name, watch) in watches where members[name] != watch.address {
+            watches.removeValue(forKey: name)?.stop()
+            choice.note(name, timeline: nil)
+        }
+        for (name, address) in members where watches[name] == nil {
+            watches[name] = MemberRoleWatch(address: address, logger: logger) { [weak self] timeline in
+                self?.note(name, timeline: timeline)
+            }
+        }
+        check()
+    }
+
+    func stop() {
+        nextCheck?.cancel()
+        for watch in watches.values { watch.stop() }
+        watches = [:]
+    }
+
+    /// Calls `body` once there is a primary, unless ``stopWaiting(_:)`` comes first.
+    func whenAvailable(for owner: AnyObject, _ body: @escaping (Primary, _ address: String) -> Void) {
+        guard let primary = choice.primary, let address = watches[primary.member]?.address else {
+            awaitingPrimary[ObjectIdentifier(owner)] = body
+            return
+        }
+        body(primary, address)
+    }
+
+    func stopWaiting(_ owner: AnyObject) { awaitingPrimary[ObjectIdentifier(owner)] = nil }
+
+    /// Calls `done` once the standbys have all commits that the primary has made so far. Calls are made in order, and
+    /// never if the primary is replaced first.
+    func confirmCommits(_ done: @escaping () -> Void) {
+        awaitingProof.append(done)
+        prove()
+    }
+
+    private var primaryConnection: MonitorConnection? { choice.primary.flatMap { watches[$0.member]?.connection } }
+
+    private func prove() {
+        guard !isProving, !awaitingProof.isEmpty, let connection = primaryConnection else { return }
+        let (primary, covered) = (served, awaitingProof.count)
+        isProving = true
+        connection.query(Self.proof) { [self] outcome in
+            guard primary == served else { return }
+            isProving = false
+            // After a failure, the next check tries again.
+            guard case .value = outcome else { return }
+            let confirmed = awaitingProof.prefix(covered)
+            awaitingProof.removeFirst(confirmed.count)
+            for done in confirmed { done() }
+            prove()
+        }
+    }
+
+    private func check() {
+        let isSettled = primaryConnection?.isBusy == false
+        for watch in watches.values { watch.poll(with: dialer) }
+        prove()
+        scheduleCheck(in: isSettled ? Self.usualPause : Self.urgentPause)
+    }
+
+    private func scheduleCheck(in pause: TimeAmount) {
+        nextCheck?.cancel()
+        nextCheck = dialer.loop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.check() }
+    }
+
+    private func note(_ member: String, timeline: Int?) {
+        let before = choice.primary
+        choice.note(member, timeline: timeline)
+        guard choice.primary != before else { return }
+        guard let primary = choice.primary, let address = watches[primary.member]?.address else {
+            return scheduleCheck(in: Self.urgentPause)
+        }
+        if primary != served {
+            logger.info("new primary", metadata: ["member": "\(primary.member)", "timeline": "\(primary.timeline)"])
+            served = primary
+            awaitingProof = []
+            isProving = false
+            onReplacement()
+        }
+        let waiting = awaitingPrimary.values
+        awaitingPrimary = [:]
+        for body in waiting { body(primary, address) }
+    }
+}
