@@ -18,9 +18,9 @@ struct PostgresDump: DumpDialect {
     private static let databaseStart = "\\connect template1"
     private static let databaseEnd = "-- PostgreSQL database dump complete"
     private static let roleStart = "DO $trivet$ BEGIN CREATE ROLE "
-    private static let emptySearchPath = "SELECT pg_catalog.set_config('search_path', '', false);"
+    static let emptySearchPath = "SELECT pg_catalog.set_config('search_path', '', false);"
     /// pg_dump empties the search path. Any function that the load calls would then fail if it uses an unqualified name.
-    private static let fullSearchPath = """
+    static let fullSearchPath = """
         DO $trivet$ BEGIN RESET search_path; PERFORM pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', \
         NULLIF(pg_catalog.current_setting('search_path'), ''), (SELECT pg_catalog.string_agg(pg_catalog.quote_ident(nspname), ', ') \
         FROM pg_catalog.pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema')), false); END $trivet$;

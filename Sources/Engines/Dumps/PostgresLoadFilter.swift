@@ -1,0 +1,163 @@
+import Escaping
+
+/// Prepares the SQL of `pg_dump` or `pg_dumpall` to be run in a new database, by that database's owner. It performs no
+/// I/O.
+///
+/// The old server's roles and the database's old name do not exist there. The filter is a convenience, and protects
+/// nothing: the owner's privileges and psql's restricted mode do.
+package struct PostgresLoadFilter {
+    private enum Part {
+        case betweenStatements
+        case statement(isCopy: Bool)
+        /// A statement that is collected, because it may have to change.
+        case adapted([UInt8])
+        case rows
+    }
+
+    /// The function with which the owner may create the extensions that need a superuser.
+    package static let extensionFunction = "trivet_load.add_extension"
+    private static let adaptedStarts = [
+        "ALTER ", "COMMENT ON ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ", "DROP ",
+        "GRANT ",
+        "REVOKE ", "SELECT pg_catalog.set_config(", "SET ", "UPDATE pg_catalog.pg_database ",
+    ]
+    private static let serverStarts = [
+        "ALTER ROLE ", "COMMENT ON DATABASE ", "COMMENT ON ROLE ", "CREATE DATABASE ", "CREATE ROLE ", "DROP DATABASE ",
+        "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET transaction_timeout ",
+        "UPDATE pg_catalog.pg_database ",
+    ]
+    private static let privilegeStarts = [
+        "ALTER DEFAULT PRIVILEGES ", "COMMENT ON EXTENSION ", "COMMENT ON SCHEMA ", "GRANT ", "REVOKE ",
+    ]
+
+    private var splitter = DumpLine.Splitter()
+    private var lexer = PostgresLexer()
+    private var part = Part.betweenStatements
+    private var output: [UInt8] = []
+    private var unfinishedDumps = 0
+    private var hasStatement = false
+    /// The argument of the latest `\connect`.
+    private var connection = ""
+    /// The databases in which the dump creates something.
+    private var filled: Set<String> = []
+
+    package init() {}
+
+    /// Reads the next part of the dump, and returns the bytes to pass on.
+    package mutating func read(_ bytes: [UInt8]) -> [UInt8] {
+        for line in splitter.split(bytes) { read(line) }
+        defer { output = [] }
+        return output
+    }
+
+    /// Returns the last bytes to pass on.
+    package mutating func finish() -> [UInt8] {
+        let rest = read([UInt8(ascii: "\n")])
+        guard case .adapted(let statement) = part else { return rest }
+        return rest + statement
+    }
+
+    /// Whether the dump fills more than one database. Loading must then stop.
+    package var hasSeveralDatabases: Bool { filled.count > 1 }
+
+    /// The reason why the input, now that it has ended, must not be taken for a whole dump.
+    package var defect: String? {
+        if case .rows = part { return "the dump ends in the middle of a table" }
+        if unfinishedDumps > 0 { return "the dump ends before its last line, so it is incomplete" }
+        return hasStatement ? nil : "the dump has no SQL statement"
+    }
+
+    private mutating func read(_ line: DumpLine) {
+        if case .betweenStatements = part, line.isStart, !begin(with: line) { return }
+        switch part {
+        case .rows:
+            output += line.bytes
+            if line.equals("\\.") || line.equals("\\.\r") { part = .betweenStatements }
+        case .adapted(let start):
+            lexer.read(line.bytes)
+            part = lexer.isBetweenStatements && line.isEnd ? .betweenStatements : .adapted(start + line.bytes)
+            if case .betweenStatements = part { adapt(start + line.bytes) }
+        case .statement(let isCopy):
+            lexer.read(line.bytes)
+            output += line.bytes
+            guard lexer.isBetweenStatements, line.isEnd else { return }
+            part = isCopy && Self.text(of: line.bytes).uppercased().containsBytes("STDIN") ? .rows : .betweenStatements
+        case .betweenStatements: output += line.bytes
+        }
+    }
+
+    /// Handles the first line of a statement, and returns whether it is passed on.
+    private mutating func begin(with line: DumpLine) -> Bool {
+        if line.starts(withAnyOf: ["-- PostgreSQL database dump", "-- PostgreSQL database cluster dump"]) {
+            unfinishedDumps += line.contains("dump complete") ? -1 : 1
+        }
+        if line.starts(with: "\\connect ") { connection = Self.text(of: line.bytes) }
+        if line.starts(withAnyOf: ["\\connect ", "\\restrict ", "\\unrestrict ", "\\encoding "]) { return false }
+        guard !line.starts(with: "--"), line.bytes.contains(where: { $0 > UInt8(ascii: " ") }) else { return true }
+        hasStatement = true
+        if line.starts(withAnyOf: Self.adaptedStarts) {
+            part = .adapted([])
+        } else {
+            let start = Self.text(of: line.bytes.prefix(7)).uppercased()
+            if start == "CREATE " { filled.insert(connection) }
+            part = .statement(isCopy: start.hasBytePrefix("COPY "))
+        }
+        return true
+    }
+
+    private mutating func adapt(_ bytes: [UInt8]) {
+        let trimmed = bytes.reversed().drop { $0 <= UInt8(ascii: " ") }.reversed()
+        let statement = Self.text(of: ArraySlice(trimmed))
+        output += (adapted(statement) + "\n").unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
+    }
+
+    private func adapted(_ statement: String) -> String {
+        let starts = { (prefixes: [String]) in prefixes.contains(where: statement.hasBytePrefix) }
+        if starts(Self.serverStarts) || Self.changesOwner(statement) { return "" }
+        // `pg_dump --clean` first drops what the new database does not have.
+        if filled.isEmpty, starts(["DROP "]) || (starts(["ALTER "]) && statement.containsBytes(" DROP ")) { return "" }
+        if starts(["ALTER DATABASE "]) { return Self.databaseSetting(statement) }
+        if starts(Self.privilegeStarts) {
+            let isAboutDatabase = starts(["GRANT ", "REVOKE "]) && statement.containsBytes(" ON DATABASE ")
+            let isMembership = starts(["GRANT "]) && !statement.containsBytes(" ON ")
+            return isAboutDatabase || isMembership ? "" : Self.attempt(Self.literal(statement), otherwise: "NULL")
+        }
+        if let match = statement.wholeMatch(
+            of: /CREATE EXTENSION IF NOT EXISTS "?([\w-]+)"? WITH SCHEMA "?([^"';]+)"?;/
+        ) {
+            let arguments = [match.1, match.2].map { Quote.postgresString(String($0)) }.joined(separator: ", ")
+            let asSuperuser = "PERFORM \(Self.extensionFunction)(\(arguments))"
+            return Self.attempt(Self.literal(statement), otherwise: asSuperuser) + PostgresDump.fullSearchPath
+        }
+        if statement == PostgresDump.emptySearchPath || statement == "CREATE SCHEMA public;" {
+            return PostgresDump.fullSearchPath
+        }
+        return starts(["CREATE SCHEMA "]) ? "\(statement)\n\(PostgresDump.fullSearchPath)" : statement
+    }
+
+    private static func changesOwner(_ statement: String) -> Bool {
+        guard statement.hasBytePrefix("ALTER "), let role = statement.bytes(after: " OWNER TO ") else { return false }
+        return role.wholeMatch(of: /("([^"]|"")+"|[^\s"'(),;]+);/) != nil
+    }
+
+    /// Keeps a setting of the database under its new name, and drops its other properties.
+    private static func databaseSetting(_ statement: String) -> String {
+        guard let setting = statement.bytes(after: " SET ") else { return "" }
+        let rewritten =
+            "pg_catalog.format('ALTER DATABASE %I SET ', pg_catalog.current_database()) || \(literal(setting))"
+        return attempt(rewritten, otherwise: "RAISE WARNING 'a setting of the database was left out: %', SQLERRM")
+    }
+
+    /// Returns a block that runs a statement, and does something else if that names an unknown role or needs more rights.
+    private static func attempt(_ expression: String, otherwise: String) -> String {
+        "DO $trivet_do$ BEGIN EXECUTE \(expression); "
+            + "EXCEPTION WHEN undefined_object OR insufficient_privilege THEN \(otherwise); END $trivet_do$;"
+    }
+
+    private static func literal(_ text: String) -> String { "$trivet_sql$\(text)$trivet_sql$" }
+
+    /// Maps each byte to the character of the same number, because a dump may be in any encoding.
+    private static func text(of bytes: ArraySlice<UInt8>) -> String {
+        String(String.UnicodeScalarView(bytes.map { Unicode.Scalar($0) }))
+    }
+}
