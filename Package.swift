@@ -206,7 +206,7 @@ let package = Package(
                 "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
                 "Timeouts",
             ],
-            files: ["Volumes/saving.sh", "Volumes/volumes.sh"]
+            files: ["Postgres/postgres-load.sh", "Volumes/saving.sh", "Volumes/volumes.sh"]
         ),
         module("AgentAPI", ["Platform", "Systems", "Planning", "EngineTypes"]),
         module(
@@ -225,7 +225,9 @@ let package = Package(
                 "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/relay.sh", "Failover/lead.sh",
                 "ImageUpdates/copies.sh", "Mesh/mesh.sh", "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml",
-                "Monitoring/Rules/mariadb-alerts.yml", "Registry/cleanup.sh", "Registry/image.sh", "Servers/install.sh",
+                "Monitoring/Rules/mariadb-alerts.yml", "Monitoring/Rules/postgres-alerts.yml",
+                "Postgres/archive.sh", "Postgres/postgres.sh", "Registry/cleanup.sh", "Registry/image.sh",
+                "Servers/install.sh",
                 "Servers/servers.sh",
                 "Stacks/seed.sh", "Storage/ceph.sh", "Storage/ceph-file.sh", "Storage/osd-disk.sh",
                 "Storage/speaker.py",

@@ -110,7 +110,8 @@ extension Workspace {
     }
 
     private func passwords(of estate: Estate, _ secrets: [String: Secret]) -> [String: Secret] {
-        let users = estate.database?.allUsers.map(\.password) ?? []
+        let mariaDB: [SecretReference] = estate.database?.allUsers.map(\.password) ?? []
+        let users: [SecretReference] = mariaDB + (estate.postgres?.allUsers.map(\.password) ?? [])
         let others = (estate.monitoring?.secrets ?? []) + [estate.backup?.password].compactMap(\.self)
         var names = Set((users + others).map(\.name))
         if let dns = estate.edge.acme?.dns { names.insert(dns.secretName) }

@@ -12,7 +12,7 @@ extension EndToEnd.Alerts {
         let place = "/etc/trivet/monitoring"
         let login = "--cacert \(place)/ca.pem --cert \(place)/tls.pem --key \(place)/tls.key"
         let address = "https://\(try lab.host("kestrel").private):9090/api/v1/query"
-        for panel in Dashboards.all.flatMap(\.panels) where !panel.query.contains("probe_") {
+        for panel in Dashboards.common.flatMap(\.panels) where !panel.query.contains("probe_") {
             let query = panel.query.replacing("$__rate_interval", with: "5m").replacing("$host", with: "kestrel")
             // The first rates need two looks.
             try await eventually("`\(panel.title)` has an answer", within: .seconds(120), every: .seconds(5)) {

@@ -39,6 +39,17 @@ extension SimulationTests {
         await expectSafety(seeds: 1...1, Fault(kind: .deaf, host: host, duration: .seconds(20)))
     }
 
+    @Test(arguments: [Fault.Kind.cutOff, .frozenHost])
+    func `a primary of PostgreSQL that returns during its election loses no commit`(loss: Fault.Kind) async {
+        for tenths in stride(from: 24, through: 48, by: 4) {
+            await expectSafety(
+                seeds: 1...1,
+                Fault(kind: .unreliable, host: 1, start: .seconds(2), duration: .seconds(tenths % 3)),
+                Fault(kind: loss, host: 0, duration: .milliseconds(100 * tenths))
+            )
+        }
+    }
+
     private func expectSafety(seeds: ClosedRange<UInt64>, _ faults: Fault...) async {
         for seed in seeds {
             let outcome = await History(seed: seed, faults: faults).run()

@@ -70,6 +70,7 @@ final class SimulatedHost: @unchecked Sendable {
         enginesStarted = nil
         delayedByFreeze = []
         firewall = FirewallModel()
+        world.patroni.members[number].fenced = []
         docker = DockerModel(self)
         router = RouterModel(self)
         mount.stop()

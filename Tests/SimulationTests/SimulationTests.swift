@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-/// Runs three real agents against models of Swarm, Ceph and Galera. See docs/internals/simulation.md.
+/// Runs three real agents against models of Swarm, Ceph, Galera and Patroni. See docs/internals/simulation.md.
 @Suite(.serialized) struct SimulationTests {
     @Test func `the estate stays safe and recovers in every history`() async {
         let selection = SeedSelection()

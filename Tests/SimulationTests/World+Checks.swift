@@ -3,7 +3,7 @@ import RouterProtocol
 
 @testable import Agent
 
-// ``GaleraModel`` checks the database's safety itself, whenever its membership changes.
+// ``GaleraModel`` and ``PatroniModel`` check the safety of their databases themselves.
 extension World {
     /// Fails as soon as containers on two hosts could write to one volume, even if one of them is frozen or cut off.
     func checkVolumeWriters() {
@@ -22,6 +22,7 @@ extension World {
             return "the service \(service.name) does not work"
         }
         for host in serving where !host.router.isWriting { return "the database accepts no writes from \(host.name)" }
+        if !patroni.isWriting { return "PostgreSQL accepts no writes" }
         return Set(serving.map(\.router.report.writer)).count > 1 ? "the routers write to different members" : nil
     }
 
@@ -37,6 +38,7 @@ extension World {
             return "\(host.name) is still marked as lost"
         }
         if storage == .ceph, host.mount.access != .works { return "CephFS does not work on \(host.name)" }
+        if !patroni.members[host.number].fenced.isEmpty { return "\(host.name) still fences a member of PostgreSQL" }
         if !host.member.isSynced || host.member.isStalled { return "MariaDB on \(host.name) is not synced" }
         return nil
     }

@@ -20,6 +20,7 @@ final class World: @unchecked Sendable {
     private(set) lazy var swarm = SwarmModel(self)
     private(set) lazy var ceph = CephModel(self)
     private(set) lazy var galera = GaleraModel(self)
+    private(set) lazy var patroni = PatroniModel(self)
     /// The faults that wait for their ``Fault/Moment``.
     var waitingFaults: [Fault] = []
     /// The time at which the last fault ends, as far as it is known yet.
@@ -54,6 +55,7 @@ final class World: @unchecked Sendable {
         if scheduler.isSpinning { fail("A task of an agent loops without a pause.") }
         swarm.step()
         galera.step()
+        patroni.step()
         for host in hosts where host.runsEngines {
             host.mount.step()
             host.docker.step()

@@ -11,7 +11,9 @@ struct MonitoringFilesTests {
     private static let estate: Estate = {
         let path = "\(BlueprintTests.folder)/monitoring.yaml"
         let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
-        return EstateReader.read(text, file: "monitoring.yaml").value ?? Fixtures.estate(hosts: 3)
+        var estate = EstateReader.read(text, file: "monitoring.yaml").value ?? Fixtures.estate(hosts: 3)
+        estate.postgres = PostgresSpec(members: 3)
+        return estate
     }()
 
     /// The files of a host, with their places changed to a directory of the test.
@@ -115,6 +117,27 @@ struct MonitoringFilesTests {
         Case(alert: .databaseMemberBehind, firing: [state(2)], well: [state(4)]),
         Case(alert: .databaseSlowed, firing: [paused("0+3000000000")], well: [paused("0+100000000")]),
         Case(alert: .databaseConnections, firing: connections(90), well: connections(70)),
+        Case(alert: .postgresDown, firing: ["trivet_postgres_writable 0"], well: ["trivet_postgres_writable 1"]),
+        Case(
+            alert: .postgresMemberMissing,
+            firing: ["trivet_postgres_member_ready 0"],
+            well: ["trivet_postgres_member_ready 1"]
+        ),
+        Case(
+            alert: .postgresConnections,
+            firing: ["trivet_postgres_connections 90", "trivet_postgres_max_connections 100"],
+            well: ["trivet_postgres_connections 70", "trivet_postgres_max_connections 100"]
+        ),
+        Case(
+            alert: .postgresArchiveFails,
+            firing: ["trivet_postgres_archive_fails 1"],
+            well: ["trivet_postgres_archive_fails 0"]
+        ),
+        Case(
+            alert: .postgresNeedsVacuum,
+            firing: ["trivet_postgres_oldest_transaction_age 1100000000"],
+            well: ["trivet_postgres_oldest_transaction_age 200000000"]
+        ),
         Case(alert: .storageBroken, firing: ["trivet_ceph_health 2"], well: ["trivet_ceph_health 1"]),
         Case(alert: .storageWarns, firing: ["trivet_ceph_health 1"], well: ["trivet_ceph_health 0"]),
         Case(alert: .storageFull, firing: ceph(75), well: ceph(60)),
@@ -169,7 +192,7 @@ struct MonitoringFilesTests {
     @Test func `the consequences of a host that is down do not fire`() async throws {
         let consequences: Set<DefaultAlert> = [
             .exporterDown, .serviceShort, .serviceCrashes, .serviceMetricsMissing, .storageWarns,
-            .databaseMemberMissing,
+            .databaseMemberMissing, .postgresMemberMissing,
         ]
         let hostDown = [Self.up("node", 0), Self.up("trivet", 0)]
         let silent = Self.cases.filter { consequences.contains($0.alert) }.map { fixture in

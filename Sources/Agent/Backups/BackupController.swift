@@ -109,6 +109,7 @@ actor BackupController: Service {
         let undumped = dependencies.stores.flatMap { inventories[$0.kind]?.undumped ?? [] }
         report.undumped = undumped.isEmpty ? nil : undumped
         report.loadsBeside = true
+        report.postgresChanges = inventories[.postgres]?.changesSince
         return report
     }
 

@@ -3,6 +3,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import RouterProtocol
 import Systems
 
 /// Finds out when a file, a web page or a database table last changed.
@@ -14,7 +15,10 @@ struct FreshnessSources: Sendable {
         case .file(let volume, let path):
             try await NewestFile.time(of: path, inVolume: "\(VolumeConfig.root)/volumes/\(volume)")
         case .page(let address, let value): try await page(address, value)
-        case .query(let database, let sql): try await query(database, sql, watch.user ?? "")
+        case .query(let database, let sql) where watch.isPostgres == true:
+            try await time(from: Self.postgresQuery(sql, in: database, as: watch.user ?? ""))
+        case .query(let database, let sql):
+            try await time(from: Self.mariaDBQuery(sql, in: database, as: watch.user ?? ""))
         }
     }
 
@@ -65,10 +69,26 @@ struct FreshnessSources: Sendable {
 
     private static let longest = 1_000_000
 
-    private func query(_ database: String, _ sql: String, _ user: String) async throws -> Int {
-        let login = "--defaults-file=\(DatabaseNames.client(user))"
-        let options = [login, "-BN", "--default-character-set=utf8mb4"]
-        let command = Command("mariadb", options + [database, "-e", Self.statements(sql)], timeout: 10)
+    private static func mariaDBQuery(_ sql: String, in database: String, as user: String) -> Command {
+        let options = ["--defaults-file=\(DatabaseNames.client(user))", "-BN", "--default-character-set=utf8mb4"]
+        return Command("mariadb", options + [database, "-e", statements(sql)], timeout: 10)
+    }
+
+    private static func postgresQuery(_ sql: String, in database: String, as user: String) -> Command {
+        let settings = HostFile.read(PostgresRouterSystem.path).flatMap {
+            try? JSONDecoder().decode(PostgresRouterSettings.self, from: Data($0))
+        }
+        let login = ["PGHOST": "127.0.0.1", "PGUSER": user, "PGDATABASE": database, "PGCLIENTENCODING": "UTF8"]
+        let session = "SET timezone = 'UTC'; SET datestyle = ISO; SET statement_timeout = '5s'; BEGIN READ ONLY"
+        return Command(
+            "psql",
+            ["-XwqAt", "--port=\(PostgresSpec.port)", "--command", session, "--command", sql],
+            environment: login.merging(["PGPASSWORD": settings?.passwords[user]?.first ?? ""]) { $1 },
+            timeout: 20
+        )
+    }
+
+    private func time(from command: Command) async throws -> Int {
         let result = try await Shell.run(command)
         guard result.succeeded, let text = result.lines.first else {
             throw Unreadable(description: Planning.Failure.tail(result.errors, lines: 1))

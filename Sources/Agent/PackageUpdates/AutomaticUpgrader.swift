@@ -127,7 +127,7 @@ struct AutomaticUpgrader: Service {
             await Logger.agent.run(HostReboot.reboot)
             return false
         case .finish(let resuming):
-            for engine in DatabaseEngine.all { await Logger.agent.run(engine.afterUpgrade) }
+            for command in DatabaseEngine.all.compactMap(\.afterUpgrade) { await Logger.agent.run(command) }
             if await ask(SelfUpgrade.NodeRequest(node: id, .finish(resuming: resuming))) != nil {
                 memory.hasBegun = false
             }

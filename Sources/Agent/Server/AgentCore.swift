@@ -15,6 +15,7 @@ struct AgentCore {
     let fence: Fence
     let volumes: VolumesPart
     let database: DatabasePart
+    let postgres: PostgresPart
     let fencing: FencePart
     let failover: FailoverPart
     let volumeGroups: VolumeGroupsPart
@@ -47,6 +48,7 @@ struct AgentCore {
         fence = Fence(context, mount: host.cephMount, monitor: host.cephMonitor, host: host.volumes)
         volumes = VolumesPart(context, gate: fence.gate, host: host.volumes)
         database = DatabasePart(context, member: host.databaseMember)
+        postgres = PostgresPart(context, member: host.postgresMember)
         fencing = FencePart(fence, volumes: volumes.controller, routing: database.writer.news)
         failover = FailoverPart(context, fence: fence)
         volumeGroups = VolumeGroupsPart(context, fence: fence, volumes: volumes)

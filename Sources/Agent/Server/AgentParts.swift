@@ -13,10 +13,12 @@ struct AgentParts {
         let context = core.context
         let volumes = core.volumes
         let writer = core.database.writer
+        let postgres = core.postgres.caretaker
         storage = core.fence.reader
         space = SpacePart(context, storage: storage)
         packageUpdates = PackageUpdatesPart(context) {
             await context.logger.attempt("moving the database writer to another host") { try await writer.leave() }
+            await context.logger.attempt("moving PostgreSQL's primary to another host") { try await postgres.leave() }
         }
         let monitoring = MonitoringPart(context, storage: storage)
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
@@ -29,6 +31,7 @@ struct AgentParts {
             FsyncGuardPart(host: context.settings.host, journal: context.journal),
             space,
             core.database,
+            core.postgres,
             core.failover,
             core.volumeGroups,
             packageUpdates,

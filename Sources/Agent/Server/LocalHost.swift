@@ -6,6 +6,7 @@ struct LocalHost: Sendable {
     var cephMount: any MountProbe
     var cephMonitor: any CephMonitorProbe
     var databaseMember: any MemberProbe
+    var postgresMember: any PostgresMemberProbe = LocalPostgresMember()
 }
 
 extension LocalHost {

@@ -22,6 +22,7 @@ struct AgentPaths: Sendable {
     var databaseConfig = DatabaseNames.config
     var databaseFounders = "/var/lib/trivet/database-founders.json"
     var router = RouterSystem.control
+    var postgresConfig = PostgresNames.config
     var authority = HostPaths.authorityCertificate
     var certificate = HostPaths.certificate
     var privateKey = HostPaths.privateKey

@@ -57,6 +57,7 @@ package struct BackupJobProcess: Sendable {
         case .users: try await making.run(BackupCommands.saveUsers(estate: estate))
         case .certificates: try await making.run(BackupCommands.saveCertificates(estate: estate))
         case .registry: try await making.run(context.volumeScripts().saveRegistry(estate: estate))
+        case .postgresBase: try await PostgresStore().saveBase(in: context)
         default: try await store(of: item).save(item, in: context)
         }
     }

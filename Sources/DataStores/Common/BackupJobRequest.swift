@@ -49,11 +49,13 @@ package struct JobPlaces: Sendable, Codable {
     package var restic = BackupCommands.restic
     package var databaseSocket = DatabaseNames.socket
     package var databaseFiles = DatabaseNames.data
+    /// PostgreSQL's programs and files, or nil for those of a member.
+    package var postgres: PostgresInstallation?
     /// The prefix of the directories in which a job keeps its own files.
     package var root = ""
 
     package init() {}
 
-    /// The directory for a volume's sampled files, or for a temporary MariaDB server.
+    /// The directory for a volume's sampled files, or for a temporary database server.
     var scratch: String { "\(root)/var/lib/trivet/proof" }
 }

@@ -11,6 +11,7 @@ struct SnapshotMaking {
     func run(_ command: Command) async throws {
         var command = command
         command.environment["TRIVET_REPOSITORY"] = try await repositoryPath()
+        command.environment["RESTIC"] = context.places.restic
         let output = BackupOutput(log: context.log)
         let status = try await Shell.write(to: command, onOutput: { output.read($0) }, onError: { output.read($0) }) {
             _ in

@@ -69,3 +69,13 @@ extension BackupRestore {
         return names.contains { ["", ".", ".."].contains($0) } ? nil : names
     }
 }
+
+extension RestorePoint {
+    /// Adds items that a log of changes restores, and waits until the clock reaches the point's time. A restore takes
+    /// only whole seconds, so the wait separates earlier writes from later ones.
+    mutating func addLoggedItems(_ logged: [BackupItem]) async throws {
+        guard !logged.isEmpty else { return }
+        items += logged
+        try await Task.sleep(for: .seconds(max(0, min(1, time.timeIntervalSinceNow))))
+    }
+}

@@ -81,18 +81,13 @@ package struct MariaDBStore: ReplaceableStore {
 extension MariaDBStore {
     package func snapshotItems(on host: StoreHost) -> [BackupItem] { [] }
 
-    /// Adds the stack's databases to the restore point, and waits until the clock reaches the point's timestamp. Binary
-    /// logs record only whole seconds, so the wait separates earlier writes from later ones.
     package func capture(
         _ stack: StackUpdates,
         services: [Docker.Service],
         in point: inout RestorePoint,
         on host: StoreHost
     ) async throws {
-        let databases = stack.items.filter { $0.kind == kind }
-        guard !databases.isEmpty else { return }
-        point.items += databases
-        try await Task.sleep(for: .seconds(max(0, min(1, point.time.timeIntervalSinceNow))))
+        try await point.addLoggedItems(stack.items.filter { $0.kind == kind })
     }
 
     package func remainingRollback(_ replacement: Replacement, to point: RestorePoint, via access: StoreAccess)

@@ -33,6 +33,7 @@ package struct Survey: Sendable {
         }
         seen.configs = await configs(intent, hosts)
         seen.routerPasswords = await PasswordChange.read(from: hosts, of: intent.estate)
+        seen.postgresPasswords = await PostgresPasswords.read(from: hosts, of: intent.estate)
         let design = seen
         let full = AllSystems.blueprint(design)
         var blueprint = full.selecting(intent.selection)

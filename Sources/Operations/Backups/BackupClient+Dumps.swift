@@ -13,7 +13,7 @@ extension BackupClient {
         let all = try await snapshots().filter { $0.time <= limit }
         let tags: Set<String> = Set(all.flatMap(\.tags))
         let items: [BackupItem] = tags.compactMap { BackupItem(rawValue: $0) }
-        let found = BackupItem.named(name, among: items.filter { $0.kind == .dump || $0.kind == .database })
+        let found = BackupItem.named(name, among: items.filter { [.dump, .database, .postgres].contains($0.kind) })
         guard found.count == 1, let snapshot = all.first(where: { $0.tags.contains(found[0].rawValue) }) else {
             let absence = "there is no dump of `\(name)`" + (time == nil ? "" : " from that time or earlier")
             throw Failure(

@@ -211,7 +211,7 @@ package struct BackupRestoring: Workflow {
             Set(all.filter { $0.time > time }.map { Int($0.time.timeIntervalSince1970 / 86_400) }).count
         }
         let recent = newest.filter { item, snapshot in
-            guard ![.estate, .users, .dump].contains(item.kind) else { return false }
+            guard ![.estate, .users, .dump, .postgresBase].contains(item.kind) else { return false }
             let others = newest.filter { other, _ in
                 other.kind == item.kind && other.volume == item.volume
                     && (other.name == other.volume) != (item.name == item.volume)

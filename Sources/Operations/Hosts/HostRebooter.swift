@@ -187,7 +187,9 @@ package struct HostRebooter: Sendable {
     private func finish(_ hosts: any HostAccess, _ observed: Observed, resuming: Bool) async throws -> Bool {
         // If the node has no reboot label, the reboot has already finished.
         guard let note = observed.seen.note else { return true }
-        for engine in DatabaseEngine.all where note.upgrades { _ = try await hosts.run(engine.afterUpgrade, on: host) }
+        for command in DatabaseEngine.all.compactMap(\.afterUpgrade) where note.upgrades {
+            _ = try await hosts.run(command, on: host)
+        }
         let command = HostReboot.finish(node: observed.node, resuming: resuming)
         return try await change(command, on: observed.manager, of: hosts, "Swarm refused to reactivate the host")
     }
@@ -195,7 +197,9 @@ package struct HostRebooter: Sendable {
     /// Redirects database writes to another host before the reboot. If this host's agent is down or too old for that,
     /// the database routers fail over when its server stops.
     private func leaveDatabase(_ hosts: any HostAccess) async {
-        _ = try? await hosts.ask(DatabaseAPI.leave, of: [host], within: 20)
+        for engine in DatabaseEngine.all {
+            _ = try? await hosts.agent(AgentRequest("POST", engine.leavePath), on: host, within: 20)
+        }
     }
 
     private func reboot(_ hosts: any HostAccess, report: Reporter) async throws {

@@ -15,13 +15,17 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
         case certificates
         /// The SQL dump of a database server that runs in a stack. It is named after the service.
         case dump
+        /// The dump of one of the estate's PostgreSQL databases.
+        case postgres = "pg"
+        /// A copy of PostgreSQL's files, from which its log leads to any later second.
+        case postgresBase = "pg-base"
 
         /// Whether the item is application data, such as a volume or database, as opposed to configuration, accounts,
         /// images or certificates.
-        package var isData: Bool { ![.estate, .users, .registry, .certificates].contains(self) }
+        package var isData: Bool { ![.estate, .users, .registry, .certificates, .postgresBase].contains(self) }
 
         /// The word that messages use for one item of this kind.
-        package var noun: String { self == .database ? "database" : rawValue }
+        package var noun: String { self == .database || self == .postgres ? "database" : rawValue }
     }
 
     package var kind: Kind

@@ -10,7 +10,10 @@ package enum AllSystems {
         [BaseSystem.self, MeshSystem.self, FirewallSystem.self, StorageSystem.self],
         // The SQL routers are set up in the same stage as the database, so that they have their client certificates
         // before the database starts to require them.
-        [VolumesSystem.self, SwarmSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
+        [
+            VolumesSystem.self, SwarmSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self,
+            EtcdSystem.self, PostgresSystem.self, PostgresRouterSystem.self,
+        ],
         [
             RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, ImageUpdatesSystem.self, AgentsSystem.self,
             TunnelSystem.self, DNSSystem.self,
@@ -18,9 +21,11 @@ package enum AllSystems {
         ],
     ]
     /// The systems whose cluster-wide steps must wait until the stacks are deployed: the Cloudflare Tunnel and the DNS
-    /// records, so that DNS never points to a missing service, and the SQL router, because tasks use their old database
+    /// records, so that DNS never points to a missing service, and the SQL routers, because tasks use their old database
     /// passwords until they are replaced.
-    private static let last: [any System.Type] = [TunnelSystem.self, DNSSystem.self, RouterSystem.self]
+    private static let last: [any System.Type] = [
+        TunnelSystem.self, DNSSystem.self, RouterSystem.self, PostgresRouterSystem.self,
+    ]
 
     package static let all: [any System.Type] = [ServersSystem.self] + stages.flatMap(\.self) + [StacksSystem.self]
     package static var names: [SystemName] { all.map { $0.name } }
@@ -31,6 +36,7 @@ package enum AllSystems {
             guard let host = step.host.flatMap(design.estate.host(named:)) else { return nil }
             return all.first { $0.name == step.system }?.obstacle(to: step, on: host, in: design)
         } + MeshObstacles(design).all + PasswordChange(design).obstacles(to: plan)
+            + PostgresPasswords(design).obstacles(to: plan)
     }
 
     /// Computes the desired state of all hosts. The result depends only on `design`.

@@ -13,19 +13,29 @@ package struct DatabaseEngine: Sendable {
 
     let name: String
     /// Adapts the data to upgraded packages. It does nothing on a host without the engine.
-    package let afterUpgrade: Command
+    package var afterUpgrade: Command?
+    /// The path of the request that makes a host's agent hand its server's writes to another host.
+    package let leavePath: String
     let server: @Sendable (_ host: String, EstateStatus) -> Server
 
-    package static let all = [mariaDB]
+    package static let all = [mariaDB, postgres]
 
-    private static let mariaDB = DatabaseEngine(name: "MariaDB", afterUpgrade: DatabaseCommands.upgradeTables) {
-        host,
-        status in
+    private static let mariaDB = DatabaseEngine(
+        name: "MariaDB",
+        afterUpgrade: DatabaseCommands.upgradeTables,
+        leavePath: DatabaseAPI.leave.path
+    ) { host, status in
         Server(
             isReady: status.hosts.first { $0.name == host }?.database?.isSynced ?? true,
             isWriter: status.database?.writer == host,
             awaitedWork: status.database?.awaitedWork(beforeStopping: host)
         )
+    }
+
+    private static let postgres = DatabaseEngine(name: "PostgreSQL", leavePath: PostgresAPI.leave.path) {
+        host,
+        status in
+        Server(isReady: status.postgres?.isReady(host) ?? true, isWriter: status.postgres?.primary == host)
     }
 }
 

@@ -11,7 +11,8 @@ extension EstateStatus {
         if let node = nodes.first(where: { $0.availability != .active || $0.isRebooting == true }) {
             return "\(node.name) is drained"
         }
-        if hosts.count > 2, !verdict.mayLoseAHost, database?.members.count != 1 || !verdict.well {
+        let hasSingleServer = database?.members.count == 1 || postgres?.members.count == 1
+        if hosts.count > 2, !verdict.mayLoseAHost, !hasSingleServer || !verdict.well {
             return "the estate is not fault-tolerant"
         }
         let full = hosts.first { $0.disk.map { Double($0.used) > Double($0.total) * 0.8 } ?? false }

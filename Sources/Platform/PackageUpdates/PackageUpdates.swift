@@ -1,6 +1,6 @@
 package import FoundationEssentials
 package import Planning
-import SystemsCommon
+import Systems
 
 /// A host's pending Debian package updates, and whether installed updates still need a reboot.
 package struct PackageUpdates: Sendable, Equatable, Codable {
@@ -51,8 +51,8 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     package var isComplete: Bool { isInstalled && !needsReboot }
     /// Whether installing the packages restarts Docker or the database under the running containers.
     package var disturbsServices: Bool {
-        problem != nil
-            || packages.contains { ["docker.io", "containerd", "mariadb-server", "galera-4"].contains($0.name) }
+        let engines = ["docker.io", "containerd", "mariadb-server", "galera-4"] + EtcdSystem.held + PostgresSystem.held
+        return problem != nil || packages.contains { engines.contains($0.name) }
     }
 }
 

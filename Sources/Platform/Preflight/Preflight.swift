@@ -106,7 +106,15 @@ extension Preflight {
             let own: Set<String> = members.contains(host) ? ["mariadbd"] : []
             ports.append(NewPort(number: RouterSystem.port, purpose: "the database router", takesOver: own))
         }
-        return ports
+        return ports + newPostgresPorts
+    }
+
+    private var newPostgresPorts: [NewPort] {
+        let router = NewPort(number: PostgresSpec.port, purpose: "the router for PostgreSQL", takesOver: [])
+        let member: [NewPort] = [PostgresSpec.serverPort, PostgresSpec.patroniPort, PostgresSpec.etcdPort].map {
+            NewPort(number: $0, purpose: "PostgreSQL", takesOver: [])
+        }
+        return (brings(PostgresRouterSystem.socketUnit) ? [router] : []) + (brings(PostgresNames.target) ? member : [])
     }
 }
 

@@ -15,6 +15,8 @@ package struct EstateStatus: Sendable, Equatable, Codable {
     package var storage: StorageStatus?
     /// The status of the database cluster, or nil if the estate has none.
     package var database: DatabaseStatus?
+    /// The status of PostgreSQL, or nil if the estate does not use it.
+    package var postgres: PostgresStatus?
     package var verdict: Verdict
     /// Whether the reporting agent may be isolated, so that other hosts may have a more complete status.
     package var isPartial: Bool
@@ -41,6 +43,7 @@ package struct EstateStatus: Sendable, Equatable, Codable {
         self.edgeRoutes = edgeRoutes.isEmpty ? nil : edgeRoutes
         self.storage = storage
         self.database = database
+        postgres = PostgresStatus(hosts)
         isPartial =
             hosts.count > 1 && (Quorum(hosts: hosts).isLost || hosts.count(where: \.answered) * 2 <= hosts.count)
         verdict = Verdict.judge(
@@ -71,5 +74,11 @@ extension EstateStatus {
             guard let best else { return next }
             return sight(next) > sight(best) ? next : best
         }
+    }
+}
+
+extension PostgresStatus {
+    init?(_ hosts: [HostStatus]) {
+        self.init(hosts.reduce(into: [String: HostPostgres]()) { $0[$1.name] = $1.postgres })
     }
 }

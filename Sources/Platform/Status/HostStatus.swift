@@ -113,6 +113,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var database: HostDatabase?
     /// The SQL router's report of which database server receives writes, or nil if the router does not respond.
     package var router: RouterReport?
+    /// The host's report about PostgreSQL, or nil if the estate does not use it.
+    package var postgres: HostPostgres?
     /// The pending package updates, or nil if the agent has not checked yet.
     package var updates: PackageUpdates?
     /// The state of image updates, by service name. Only the agent on the Swarm leader reports it.

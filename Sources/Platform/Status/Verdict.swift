@@ -39,6 +39,8 @@ package struct Verdict: Sendable, Equatable, Codable {
             let isWritable = database.members.contains { $0.state?.isPrimary == true }
             found.add(database.problems, as: isWritable ? .degraded : .outage)
         }
+        let postgres = PostgresStatus(hosts)
+        if let postgres { found.add(postgres.problems, as: postgres.isWritable ? .degraded : .outage) }
         for service in services { found.add(problem(of: service), as: service.running == 0 ? .outage : .degraded) }
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
         for route in routes where !idle.contains(route.service) { found.add(problem(of: route), as: .outage) }
@@ -47,7 +49,7 @@ package struct Verdict: Sendable, Equatable, Codable {
         let files =
             storage?.refusal ?? hosts.first { !$0.hasFiles }.map { "shared storage is unavailable on \($0.name)" }
         let others = hosts.lazy.compactMap { host in host.healthReports.lazy.compactMap(\.refusal).first }.first
-        let data = files ?? (hosts.count > 1 ? database?.refusal : nil) ?? others
+        let data = files ?? (hosts.count > 1 ? database?.refusal ?? postgres?.refusal : nil) ?? others
         let mayLose = servicesMove && data == nil
         let head = storage?.faultToleranceVerdict ?? "not fault-tolerant"
         let reason = data.map { problems.contains($0) ? "" : ": \($0)" } ?? ""

@@ -102,6 +102,13 @@ package enum BackupCommands {
         saveDump(BackupItem(.users), estate, dump + ["--system=users"])
     }
 
+    /// Backs up the output of a program as one file, but only if the program succeeds.
+    package static func saveOutput(of program: Command, as file: String, of item: BackupItem, estate: String) -> Command
+    {
+        let marking = ["sh", "-c", #""$@" && printf '\n-- Dump completed\n'"#, "sh", program.executable]
+        return call("save_dump", [estate, "\(item)", file] + marking + program.arguments)
+    }
+
     static func saveDump(
         _ item: BackupItem,
         _ estate: String,

@@ -206,7 +206,7 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             case BackupCommands.Status.untested: "the dump is complete, but could not be loaded for a test"
             case BackupCommands.Status.noRoom: "there is not enough free disk space"
             case BackupCommands.Status.differs: "the restored data does not match the original"
-            case BackupCommands.Status.noChanges: "the host's binary logs do not have all changes since the backup"
+            case BackupCommands.Status.noChanges: "the host's database logs do not have all changes since the backup"
             case BackupCommands.Status.away: "the backup repository did not respond"
             case BackupCommands.Status.needsPruning:
                 "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"

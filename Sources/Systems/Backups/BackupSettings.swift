@@ -46,7 +46,12 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     }
 
     package func every(_ item: BackupItem) -> Int {
-        item.kind == .database || item.kind == .dump ? databaseEvery : every
+        switch item.kind {
+        case .database, .dump, .postgres: databaseEvery
+        // The members keep only two days of the log that follows it.
+        case .postgresBase: 86_400
+        case .estate, .users, .volume, .registry, .certificates: every
+        }
     }
 
     var text: String {

@@ -46,6 +46,8 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package var listing: RepositoryListing?
     /// The start time of the oldest binary log on the host's database member.
     package var changes: Date?
+    /// The time from which on the host's member of PostgreSQL has its whole log.
+    package var postgresChanges: Date?
     /// When the agent first saw each running database server of a stack, by item.
     package var offeredSince: [String: Date]?
     /// The database servers on this host that get no dump, although the estate file does not turn it off.
@@ -56,7 +58,7 @@ package struct HostBackups: Sendable, Equatable, Codable {
     private enum CodingKeys: String, CodingKey {
         case host, offers, burden, records, wishes
         case listing = "shelf"
-        case changes, offeredSince, undumped, loadsBeside
+        case changes, postgresChanges, offeredSince, undumped, loadsBeside
     }
 
     package init(

@@ -85,19 +85,9 @@ extension PasswordChange {
 }
 
 extension [Plan.Step] {
-    func deploys(_ stack: String) -> Bool { contains { $0.resource == ResourceID(kind: Stack.kind, name: stack) } }
-
     func changesAccount(_ user: String) -> Bool {
         let account = DatabaseGoal.Account(user, at: "%", login: .socket)
         let id = DatabaseAction.content(.grant(account, reasons: [], resetsRights: false)).id
         return contains { $0.system == DatabaseSystem.name && $0.resource.name == id }
-    }
-}
-
-extension Stack {
-    fileprivate func uses(_ secret: SecretReference) -> Bool {
-        ([text] + attachments.map(\.content)).flatMap(\.parts).contains { part in
-            if case .secret(secret.name, _) = part { true } else { false }
-        }
     }
 }

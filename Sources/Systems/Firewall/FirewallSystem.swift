@@ -45,7 +45,7 @@ package enum FirewallSystem: System {
             \(ssh(estate.network, ports: sshPorts))\
             \(estate.edge.acme == nil ? "" : "\t\ttcp dport \(set(web)) accept\n")\
             \(publicPortRule(estate) + openPortRules(estate) { "\($0.transport) dport \($0.numbers)" })\
-            \t\tiifname \(containers) ip daddr \(estate.network.service) tcp dport \(RouterSystem.port) accept
+            \t\tiifname \(containers) ip daddr \(estate.network.service) tcp dport \(set(routerPorts(of: estate))) accept
             \t\tiifname \(containers) tcp dport \(ports) accept
             \(builders(estate.registry))\
             \t}
@@ -69,6 +69,10 @@ package enum FirewallSystem: System {
             }
 
             """
+    }
+
+    private static func routerPorts(of estate: Estate) -> [Int] {
+        estate.postgres == nil ? [RouterSystem.port] : [RouterSystem.port, PostgresSpec.port]
     }
 
     /// Returns the interface of the private network. That of a mesh may not exist yet.

@@ -9,12 +9,14 @@ import FoundationEssentials
 /// host is down. The annotations give a one-line summary and the next command to run.
 enum DefaultAlerts {
     /// Returns the rules file with the estate's thresholds applied and disabled alerts removed.
-    static func render(_ spec: MonitoringSpec, database: DatabaseEngine?) -> String {
+    static func render(_ spec: MonitoringSpec, database: DatabaseEngine?, hasPostgres: Bool = false) -> String {
         // A standalone MariaDB needs separate rules, because it exports some Galera metrics that look like a lost
         // quorum.
         let databases =
             database == .mariadb ? PackageResources.mariadb_alerts_yml : PackageResources.galera_alerts_yml
-        let rules = (blocks(PackageResources.alerts_yml) + blocks(databases)).compactMap { block -> String? in
+        let postgres: [String] = hasPostgres ? blocks(PackageResources.postgres_alerts_yml) : []
+        let rules = (blocks(PackageResources.alerts_yml) + blocks(databases) + postgres).compactMap {
+            block -> String? in
             let name = String(block.prefix { !$0.isNewline })
             guard let alert = DefaultAlert(rawValue: name) else { return nil }
             var share = alert.share

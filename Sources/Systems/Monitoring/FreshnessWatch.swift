@@ -9,6 +9,8 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
     package var within: Int
     /// The database user that runs the watch's query.
     package var user: String?
+    /// True if the query runs on PostgreSQL, and nil otherwise.
+    package var isPostgres: Bool?
 
     package init(name: String, source: Freshness, within: Int, user: String? = nil) {
         self.name = name
@@ -20,11 +22,12 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
     static func text(of estate: Estate) -> String {
         let watches = (estate.monitoring?.watches ?? []).compactMap { watch -> FreshnessWatch? in
             guard case .freshness(let source, let within) = watch.check else { return nil }
-            var user: String?
-            if case .query(let database, _) = source {
-                user = estate.database?.databases.first { $0.name == database }?.owner.name
-            }
-            return FreshnessWatch(name: watch.name, source: source, within: within, user: user)
+            var settings = FreshnessWatch(name: watch.name, source: source, within: within)
+            guard case .query(let database, _) = source else { return settings }
+            let postgresUser = estate.postgres?.database(named: database)?.owner.name
+            settings.user = postgresUser ?? estate.database?.databases.first { $0.name == database }?.owner.name
+            settings.isPostgres = postgresUser == nil ? nil : true
+            return settings
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

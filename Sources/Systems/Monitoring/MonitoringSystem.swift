@@ -222,6 +222,11 @@ extension MonitoringSystem {
     private static func prometheus(_ host: Host, _ spec: MonitoringSpec, _ design: Design) -> Program {
         let settings = "\(directory)/prometheus.yml"
         let rules = "\(directory)/rules.yml"
+        let alerts = DefaultAlerts.render(
+            spec,
+            database: design.estate.database?.engine,
+            hasPostgres: design.estate.postgres != nil
+        )
         let megabytes = spec.keepBytes >> 20
         let size = megabytes.isMultiple(of: 1024) ? "\(megabytes / 1024)GB" : "\(megabytes)MB"
         // Go collects garbage continuously above this soft limit, so it must leave room for the applications' series.
@@ -236,7 +241,7 @@ extension MonitoringSystem {
                 "--storage.tsdb.retention.size=\(size)",
             ],
             files: [
-                File(rules, SealedText(DefaultAlerts.render(spec, database: design.estate.database?.engine))),
+                File(rules, SealedText(alerts)),
                 File(settings, SealedText(PrometheusFiles.settings(on: host, spec, design, rules: rules))),
             ],
             environment: ["GOGC=50", "GOMEMLIMIT=\(memory)MiB"]

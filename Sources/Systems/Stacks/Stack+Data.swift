@@ -3,19 +3,21 @@ package import Planning
 
 extension Stack {
     /// Returns the estate's databases that the stack can write to, whatever their engine.
+    ///
+    /// These are the databases that it has a password to write to, and the one that is named after the stack.
     package func databases(in estate: Estate) -> [BackupItem] {
-        mariaDBNames(in: estate).map { BackupItem(.database, $0) }
+        let mariaDB: [String] = (estate.database?.allUsers ?? []).filter { uses($0.password) }.flatMap(\.writes)
+        let postgres: [String] = (estate.postgres?.allUsers ?? []).filter { uses($0.password) }.flatMap(\.writes)
+        let all: [BackupItem] =
+            (estate.database?.databases ?? []).map { BackupItem(.database, $0.name) }
+            + (estate.postgres?.databases ?? []).map { BackupItem(.postgres, $0.name) }
+        return all.filter { $0.name == name || mariaDB.contains($0.name) || postgres.contains($0.name) }
     }
 
-    /// Returns the databases that the stack has a password to write to, and the database named after the stack.
-    private func mariaDBNames(in estate: Estate) -> [String] {
-        let secrets = ([text] + attachments.map(\.content)).flatMap(\.parts).compactMap { part -> String? in
-            if case .secret(let name, _) = part { name } else { nil }
+    func uses(_ secret: SecretReference) -> Bool {
+        ([text] + attachments.map(\.content)).flatMap(\.parts).contains { part in
+            if case .secret(secret.name, _) = part { true } else { false }
         }
-        let written = (estate.database?.allUsers ?? []).filter { secrets.contains($0.password.name) }.flatMap(\.writes)
-        return (estate.database?.databases ?? []).filter {
-            $0.name == name || written.contains($0.name) || secrets.contains($0.owner.password.name)
-        }.map(\.name)
     }
 }
 
@@ -24,4 +26,8 @@ extension Design {
     package func stacks(writingTo items: [BackupItem]) -> [String] {
         stacks.filter { $0.databases(in: estate).contains(where: items.contains) }.map(\.name)
     }
+}
+
+extension [Plan.Step] {
+    func deploys(_ stack: String) -> Bool { contains { $0.resource == ResourceID(kind: Stack.kind, name: stack) } }
 }

@@ -34,6 +34,11 @@ struct AgentFiles {
         let members = world.hosts.map { DatabaseCluster.Member(host: $0.name, address: $0.address) }
         let cluster = DatabaseCluster(engine: .galera, members: members)
         try write(Array(JSONEncoder().encode(cluster)), to: paths.databaseConfig)
+        paths.postgresConfig = "\(directory)/postgres.json"
+        let postgres = PostgresCluster(
+            members: world.hosts.map { PostgresCluster.Member(host: $0.name, address: $0.address) }
+        )
+        try write(Array(JSONEncoder().encode(postgres)), to: paths.postgresConfig)
         try write(Array(VolumeConfig(engine: world.storage).text.utf8), to: paths.volumeConfig)
         if let held = saved.heldVolumes { try write(held, to: paths.volumesHeld) }
         if let founders = saved.databaseFounders { try write(founders, to: paths.databaseFounders) }

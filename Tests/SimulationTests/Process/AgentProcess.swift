@@ -51,7 +51,13 @@ final class AgentProcess: @unchecked Sendable {
             settings: settings,
             paths: files.paths,
             peers: Peers(settings: settings, http: self),
-            host: LocalHost(volumes: self, cephMount: self, cephMonitor: self, databaseMember: self)
+            host: LocalHost(
+                volumes: self,
+                cephMount: self,
+                cephMonitor: self,
+                databaseMember: self,
+                postgresMember: self
+            )
         )
         let router = Router()
         router.add(middleware: PeerAllowlist(parts: core.parts))
@@ -61,7 +67,7 @@ final class AgentProcess: @unchecked Sendable {
         responder = router.buildResponder()
         world.journals.append(core.context.journal)
         // These three open a real socket or measure real directories. The Docker model calls the driver directly.
-        return (core.watchers + core.parts.flatMap(\.services)).filter {
+        return (core.watchers + core.parts.flatMap(\.services) + [core.postgres.elections]).filter {
             !($0 is PluginListener || $0 is VolumeMeter || $0 is VolumeMaintenance)
         }
     }

@@ -25,7 +25,10 @@ package enum Dashboards {
         package var panels: [Panel]
     }
 
-    package static let all = [
+    package static let all = common + [Dashboard(name: "postgres", title: "PostgreSQL", panels: postgres)]
+
+    /// The dashboards that every estate gets.
+    package static let common = [
         Dashboard(name: "estate", title: "Estate", panels: estate),
         Dashboard(name: "host", title: "Host", isOfHost: true, panels: host),
         Dashboard(name: "services", title: "Services", panels: services),
@@ -139,6 +142,15 @@ package enum Dashboards {
             "rate(mysql_global_status_innodb_buffer_pool_reads[$__rate_interval]) / rate(mysql_global_status_innodb_buffer_pool_read_requests[$__rate_interval])",
             "percentunit"
         ),
+    ]
+
+    private static let postgres = [
+        Panel("Ready members", "sum(trivet_postgres_member_ready)", "none", .number),
+        Panel("Primary", "trivet_postgres_writable"),
+        Panel("Commits", "rate(trivet_postgres_commits_total[5m])", "ops"),
+        Panel("Connections", "trivet_postgres_connections"),
+        Panel("Size", "max by (database) (trivet_postgres_database_bytes)", "bytes"),
+        Panel("Age of the oldest transaction ID", "max(trivet_postgres_oldest_transaction_age)"),
     ]
 
     private static let storage = [

@@ -24,7 +24,7 @@ package enum GrafanaFiles {
     ) -> GeneratedFiles {
         var generated = GeneratedFiles()
         guard let spec = estate.monitoring, spec.grafana != nil else { return generated }
-        var configs = builtInConfigs
+        var configs = builtInConfigs(hasPostgres: estate.postgres != nil)
         if let path = spec.grafanaDashboards {
             let directory = DashboardDirectory(path: Paths.join("", path), files: files, names: names)
             configs += ownConfigs(directory.read(places: places, faults: &generated.faults))
@@ -67,8 +67,8 @@ package enum GrafanaFiles {
         var mount: JSONValue { ["source": .string(name), "target": .string(Escape.dollars(target))] }
     }
 
-    private static var builtInConfigs: [Config] {
-        let dashboards: [Config] = Dashboards.all.map {
+    private static func builtInConfigs(hasPostgres: Bool) -> [Config] {
+        let dashboards: [Config] = (hasPostgres ? Dashboards.all : Dashboards.common).map {
             Config(name: $0.name, target: "/etc/grafana/dashboards/\($0.name).json", content: text(dashboard($0)))
         }
         return [

@@ -1,5 +1,4 @@
 package import Planning
-package import Systems
 
 package enum BackupsAPI {
     /// The query parameter by which a client says that it can decode `dump/…` items.

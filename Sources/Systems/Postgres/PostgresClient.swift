@@ -1,0 +1,137 @@
+import FoundationEssentials
+package import Planning
+import Synchronization
+import Timeouts
+
+/// Reads and changes the databases and roles of one PostgreSQL server, as its superuser.
+package struct PostgresClient: Sendable {
+    package let login: PostgresLogin
+    private let run: CommandRunner
+
+    package init(_ login: PostgresLogin, run: @escaping CommandRunner) {
+        self.login = login
+        self.run = run
+    }
+
+    /// Connects to the primary from a member.
+    package init(_ cluster: PostgresCluster, from host: String, of hosts: any HostAccess) {
+        self.init(PostgresLogin(primaryOf: cluster, from: host)) { try await hosts.run($0, on: host) }
+    }
+
+    /// Runs statements, and returns the lines of their results.
+    @discardableResult
+    package func query(
+        _ sql: String,
+        in database: String = "postgres",
+        as user: String = PostgresNames.superuser,
+        within seconds: Double = 60
+    ) async throws -> [String] {
+        var command = login.script(in: database, as: user)
+        command.input = sql + "\n"
+        command.timeout = seconds
+        let result = try await run(command)
+        guard !result.succeeded else { return result.lines }
+        // psql exits with 3 after an error in a statement.
+        let isRefused = result.status == 3
+        throw Failure(
+            isRefused ? .refused : .unreachable,
+            isRefused ? "PostgreSQL rejected the statement" : "PostgreSQL does not respond",
+            words: Failure.tail(result.errors, lines: 4),
+            next: "trivet db status"
+        )
+    }
+
+    /// Runs a query that returns one JSON value.
+    package func value<Value: Decodable>(
+        of sql: String,
+        in database: String = "postgres",
+        within seconds: Double = 30
+    ) async throws -> Value {
+        let text = try await query(sql, in: database, within: seconds).joined(separator: "\n")
+        return try JSONDecoder().decode(Value.self, from: Data(text.utf8))
+    }
+
+    /// - Parameter databases: the databases whose extensions are listed too.
+    package func contents(withExtensionsOf databases: [String] = []) async throws -> PostgresContents {
+        var contents: PostgresContents = try await value(of: PostgresStatements.contents)
+        for name in databases where contents.database(named: name)?.allowsConnections == true {
+            contents.extensions[name] = try await query(PostgresStatements.extensions, in: name)
+        }
+        return contents
+    }
+
+    /// Returns the application's tables with their schemas, such as `public.posts`.
+    package func tables(of database: String) async throws -> [String] {
+        try await value(of: PostgresStatements.tables, in: database)
+    }
+
+    /// Whether a database has nothing but extensions.
+    package func isEmpty(_ database: String) async throws -> Bool {
+        try await value(of: PostgresStatements.isEmpty, in: database)
+    }
+
+    /// Returns the databases that are not empty, except those that are being loaded.
+    package func filledDatabases() async throws -> [String] {
+        var names: [String] = []
+        for database in try await contents().databases where database.allowsConnections {
+            guard !database.name.hasPrefix(PostgresNames.loadingPrefix) else { continue }
+            if try await !isEmpty(database.name) { names.append(database.name) }
+        }
+        return names
+    }
+
+    /// Counts as the owner, because planning a query runs the functions in a table's indexes.
+    package func rowCount(of database: String, as owner: String) async throws -> Int {
+        try await query(PostgresStatements.rowCounts, in: database, as: owner, within: 86_400).compactMap { Int($0) }
+            .reduce(0, +)
+    }
+
+    package func perform(_ action: PostgresContentAction) async throws {
+        switch action {
+        case .role(let role, let present): try await query(PostgresStatements.role(role, present: present))
+        case .database(let name, let wanted, _): try await provide(name, as: wanted)
+        case .addExtension(let name, let database): try await addExtensions([name], to: database)
+        }
+    }
+
+    /// Creates a database if it is missing, and sets its owner and who may connect.
+    package func provide(_ name: String, as wanted: PostgresCluster.Database) async throws {
+        let all = try await contents()
+        let present = all.database(named: name)
+        if present == nil { try await query(PostgresStatements.create(name, owner: wanted.owner)) }
+        try await query(PostgresStatements.access(to: name, wanted, present: present))
+        guard let present, present.owner != wanted.owner else { return }
+        try await query(PostgresStatements.reassign(present, to: wanted.owner, among: all), in: name, within: 600)
+        // A former owner who stays a client has lost the right to connect with everything else.
+        try await query(PostgresStatements.access(to: name, wanted, present: nil))
+    }
+
+    package func addExtensions(_ names: [String], to database: String) async throws {
+        for name in names { try await query(PostgresStatements.addExtension(name), in: database, within: 300) }
+    }
+
+    /// Renames databases in one transaction. Their sessions are ended throughout, because a client may connect again
+    /// before a statement has locked its database.
+    package func rename(_ pairs: [(from: String, to: String)]) async throws {
+        let ending = PostgresStatements.endSessions(in: pairs.map(\.from))
+        let isOver = Mutex(false)
+        async let ended: Void = {
+            while !isOver.withLock({ $0 }), !Task.isCancelled {
+                _ = try? await query(ending)
+                try? await TaskClock.sleep(for: .milliseconds(200))
+            }
+        }()
+        try await query(PostgresStatements.rename(pairs))
+        // The last round must have ended before the applications are told to use the renamed databases.
+        isOver.withLock { $0 = true }
+        await ended
+    }
+
+    package func drop(database: String) async throws {
+        try await query(PostgresStatements.drop(database: database), within: 600)
+    }
+
+    package func drop(role: String) async throws {
+        try await query(PostgresStatements.drop(role: role, among: await contents()))
+    }
+}

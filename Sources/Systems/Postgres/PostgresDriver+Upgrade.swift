@@ -1,0 +1,53 @@
+import Estate
+import FoundationEssentials
+import Planning
+
+extension PostgresDriver {
+    /// Converts a single member's data to the major version of its new Debian release. The old data stays in use until
+    /// the copy is complete, and is then kept.
+    func upgrade(_ host: String, from old: Int, to new: Int) async throws {
+        let client = PostgresClient(PostgresLogin(), run: runner(on: host))
+        try await awaitServer(on: host)
+        if goal.estate.backup != nil { try await backUp(client.filledDatabases(), through: host) }
+        await work.report("converting a copy of the data")
+        let failure = "PostgreSQL \(old) could not be upgraded, and keeps running"
+        try await run(PostgresCommands.convert(from: old, to: new), on: host, failure)
+        try await changeEtcd(through: host) { try await $0.deleteAllKeys() }
+        try await configure(isStrict: false, through: host)
+        try await run(
+            PostgresCommands.switchVersion(from: old, to: new),
+            on: host,
+            "switching to the converted data failed"
+        )
+        try await run(PostgresCommands.startPatroni(version: new), on: host, "starting Patroni failed")
+        try await awaitServer(on: host)
+        await work.report("collecting the statistics for query plans, which an upgrade does not keep")
+        var analysis = client.login.command("vacuumdb", ["--all", "--analyze-only", "--quiet"])
+        analysis.timeout = 86_400
+        try await run(analysis, on: host, "PostgreSQL was upgraded, but `vacuumdb --all --analyze-only` failed")
+        guard goal.estate.backup != nil else { return }
+        // The old base backups do not work with the new version.
+        try await work.hosts.ask(BackupsAPI.request, [BackupItem(.postgresBase)], of: [host])
+    }
+
+    private func backUp(_ databases: [String], through host: String) async throws {
+        let items = databases.map { BackupItem(.postgres, $0) }
+        let requests = try await work.hosts.ask(BackupsAPI.request, items, of: [host])
+        try await wait(for: "the backups of PostgreSQL", within: .seconds(300)) {
+            let backups = try await work.hosts.ask(BackupsAPI.estate, of: [host])
+            let missing = requests.filter { (backups.saved($0.item) ?? .distantPast) < $0.since }
+            for request in missing {
+                guard let failed = backups.failure(of: request.item), failed.began >= request.since else { continue }
+                let what = "PostgreSQL was not upgraded, because the backup of \(request.item.name) failed"
+                throw Failure(
+                    .failed,
+                    what,
+                    words: failed.problem,
+                    next: "see `trivet backup`, then run `trivet apply` again"
+                )
+            }
+            let isRunning = backups.records.contains(where: \.isRunning)
+            return missing.first.map { .waiting("the backup of \($0.item.name)", isMoving: isRunning) } ?? .done(())
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package import Estate
+import FoundationEssentials
+package import Planning
+import RouterProtocol
+
+/// Lets the routers accept a user's old password beside the new one, until no task can have the old one. Their settings
+/// are the only record of such a change, so an interrupted apply loses nothing.
+package struct PostgresPasswords: Sendable {
+    private let design: Design
+
+    package init(_ design: Design) { self.design = design }
+
+    /// Reads the passwords that each host's router accepts, for ``Design/postgresPasswords``.
+    package static func read(from hosts: any HostAccess, of estate: Estate) async -> [String: [String: [Secret]]] {
+        guard estate.postgres != nil else { return [:] }
+        return await hosts.each { host in
+            let text = try await hosts.run(Command("cat", [PostgresRouterSystem.path]), on: host).output
+            let settings = try JSONDecoder().decode(PostgresRouterSettings.self, from: Data(text.utf8))
+            return settings.passwords.mapValues { $0.map(Secret.init) }
+        }.byHost
+    }
+
+    /// Returns the user's password, followed by the old ones that any router still accepts.
+    func accepted(of user: PostgresSpec.User) -> [Secret] {
+        let known = design.postgresPasswords.sorted { $0.key < $1.key }.flatMap { $0.value[user.name] ?? [] }
+        return known.reduce(into: [design.passwords[user.password.name] ?? Secret("")]) { all, password in
+            if !all.contains(password) { all.append(password) }
+        }
+    }
+
+    var changingUsers: [PostgresSpec.User] {
+        (design.estate.postgres?.allUsers ?? []).filter { accepted(of: $0).count > 1 }
+    }
+
+    /// Returns errors if the plan would give a stack a new password that not every router accepts.
+    package func obstacles(to plan: Plan) -> [Failure] {
+        changingUsers.compactMap { user in
+            let unaware = design.postgresPasswords.filter { host, known in
+                known[user.name]?.contains(accepted(of: user)[0]) == false
+                    && !plan.steps.contains { $0.host == host && $0.resource.name == PostgresRouterSystem.path }
+            }
+            let reachesStack = design.stacks.contains { plan.steps.deploys($0.name) && $0.uses(user.password) }
+            guard !unaware.isEmpty, reachesStack else { return nil }
+            return Failure(
+                .refused,
+                "the PostgreSQL user \(user.name) has a new password that the routers do not know yet, so its logins would fail",
+                next: "run `trivet apply` for the whole estate"
+            )
+        }
+    }
+}
+
+/// Removes old PostgreSQL passwords from the routers once all stacks have finished their updates.
+struct PostgresPasswordRetirement: CleanupStep {
+    struct State: Sendable {
+        var hasOldPasswords: Bool
+        /// The tasks that may still use an old password, or nil if no Swarm manager responds.
+        var tasks: OutdatedTasks?
+    }
+
+    struct Action: ClusterAction {
+        var users: [String]
+
+        var id: String { "retire postgres passwords" }
+        var host: String? { nil }
+        var changesCluster: Bool { true }
+        var change: Change {
+            Change(
+                .change,
+                "stop accepting the old PostgreSQL password of \(users.joined(separator: ", "))",
+                details: ["both passwords work until all stacks have finished their updates"]
+            )
+        }
+    }
+
+    private let design: Design
+    private let spec: PostgresSpec
+
+    /// Creates the step, or returns nil if no password is being changed.
+    init?(_ design: Design) {
+        guard let spec = design.estate.postgres, !PostgresPasswords(design).changingUsers.isEmpty else { return nil }
+        self.design = design
+        self.spec = spec
+    }
+
+    var subject: String { "the removal of the old PostgreSQL password" }
+    var hint: String { "both passwords still work; see `trivet status`, then run `trivet apply` again" }
+    var stallTimeout: Duration { .seconds(design.stacks.first?.timeout ?? 300) }
+
+    func observe(_ hosts: any HostAccess) async -> State {
+        async let tasks = OutdatedTasks.read(from: hosts, for: design)
+        var now = design
+        now.postgresPasswords.merge(await PostgresPasswords.read(from: hosts, of: design.estate)) { $1 }
+        return State(hasOldPasswords: !PostgresPasswords(now).changingUsers.isEmpty, tasks: await tasks)
+    }
+
+    func expecting(_ steps: [Plan.Step], in state: State) -> State {
+        var state = state
+        state.tasks?.stacks.removeAll(where: steps.deploys)
+        state.tasks?.ending = []
+        return state
+    }
+
+    func decide(_ state: State) -> Decision<Action> {
+        guard state.hasOldPasswords else { return Decision() }
+        let awaited: [String] =
+            state.tasks.map { $0.stacks.map { "the stack \($0) to be updated" } + $0.ending } ?? ["a Swarm manager"]
+        guard awaited.isEmpty else { return Decision(waiting: awaited.joined(separator: ", ")) }
+        return Decision([Action(users: PostgresPasswords(design).changingUsers.map(\.name))])
+    }
+
+    func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
+        var final = design
+        final.postgresPasswords = [:]
+        for host in design.estate.hosts where work.hosts.reachable.contains(host.name) {
+            let changes: [(Resource, Change)] = [
+                (.file(PostgresRouterSystem.settingsFile(in: final, spec)), Change(.change, "change")),
+                (.unit(PostgresRouterSystem.unit), Change(.reload, "reload")),
+            ]
+            for (resource, change) in changes {
+                let system = PostgresRouterSystem.name
+                try await work.hosts.apply(resource, change, system: system, on: host.name, report: work.report)
+            }
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import Escaping
+
+/// The SQL with which the superuser reads and changes databases and roles.
+enum PostgresStatements {
+    /// Returns ``PostgresContents`` as JSON. Names are sorted by their bytes, as in Swift.
+    static let contents = """
+        SELECT jsonb_build_object('extensions', '{}'::jsonb,
+          'databases', ARRAY(SELECT jsonb_build_object('name', datname, 'owner', pg_get_userbyid(datdba),
+            'allowsConnections', datallowconn, 'bytes', coalesce(pg_database_size(d.oid), 0),
+            'clients', ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'public' ELSE pg_get_userbyid(grantee) END
+              FROM aclexplode(coalesce(datacl, acldefault('d', datdba)))
+              WHERE privilege_type = 'CONNECT' AND grantee <> datdba ORDER BY 1),
+            'writers', ARRAY(SELECT pg_get_userbyid(setrole) FROM pg_db_role_setting
+              WHERE setdatabase = d.oid AND setrole <> 0 AND 'role=' || pg_get_userbyid(datdba) = ANY (setconfig) ORDER BY 1))
+            FROM pg_database d WHERE datname NOT IN ('postgres', 'template0', 'template1') ORDER BY datname),
+          'roles', ARRAY(SELECT jsonb_build_object('name', rolname, 'mayLogIn', rolcanlogin,
+            'groups', ARRAY(SELECT DISTINCT pg_get_userbyid(roleid) FROM pg_auth_members WHERE member = r.oid ORDER BY 1))
+            FROM pg_roles r WHERE rolname !~ '^pg_' AND rolname <> 'postgres' ORDER BY rolname));
+        """
+
+    /// The tables of the application, without those of PostgreSQL and its extensions.
+    private static let ownTables = """
+        FROM pg_class c WHERE relkind IN ('r', 'p') AND relpersistence <> 't'
+        AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+        """
+
+    /// Returns the tables' names as a JSON array, because a name can contain a line break.
+    static let tables = "SELECT to_jsonb(ARRAY(SELECT oid::regclass::text \(ownTables) ORDER BY 1));"
+    /// Returns `true` if the database has nothing but extensions.
+    static let isEmpty = """
+        SELECT to_jsonb(NOT EXISTS (SELECT FROM pg_largeobject_metadata) AND NOT EXISTS (
+          SELECT tableoid, oid FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'S', 'f') AND relpersistence <> 't'
+          UNION SELECT tableoid, oid FROM pg_proc WHERE oid >= 16384
+          EXCEPT SELECT classid, objid FROM pg_depend WHERE deptype = 'e'));
+        """
+    /// Prints one number for each table.
+    static let rowCounts = "SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) \(ownTables) \\gexec"
+    static let extensions = "SELECT extname FROM pg_extension;"
+
+    static func role(_ role: PostgresContents.Role, present: PostgresContents.Role?) -> String {
+        let name = Quote.postgresName(role.name)
+        let surplus = (present?.groups ?? []).filter { !role.groups.contains($0) }
+        let missing = role.groups.filter { present?.groups.contains($0) != true }
+        let statements: [String] =
+            ["\(present == nil ? "CREATE" : "ALTER") ROLE \(name) LOGIN;"]
+            + surplus.map { "REVOKE \(Quote.postgresName($0)) FROM \(name);" }
+            + missing.map { "GRANT \(Quote.postgresName($0)) TO \(name);" }
+        return statements.joined(separator: "\n")
+    }
+
+    /// Creates a database that nobody can connect to until ``access(to:_:present:)`` has run.
+    static func create(_ database: String, owner: String) -> String {
+        "CREATE DATABASE \(Quote.postgresName(database)) OWNER \(Quote.postgresName(owner)) TEMPLATE template0 ALLOW_CONNECTIONS false;"
+    }
+
+    static func access(to database: String, _ wanted: PostgresCluster.Database, present: PostgresContents.Database?)
+        -> String
+    {
+        let name = Quote.postgresName(database)
+        let former = (present?.clients ?? []).filter { $0 != "public" }.map(Quote.postgresName)
+        var statements = [
+            "BEGIN;", "REVOKE ALL ON DATABASE \(name) FROM \((["PUBLIC"] + former).joined(separator: ", ")) CASCADE;",
+        ]
+        statements += former.map { "ALTER ROLE \($0) IN DATABASE \(name) RESET role;" }
+        statements += (wanted.readers + wanted.writers).map {
+            "GRANT CONNECT ON DATABASE \(name) TO \(Quote.postgresName($0));"
+        }
+        // The tables that a writer creates must belong to the owner, or the application could not use them.
+        statements += wanted.writers.map {
+            "ALTER ROLE \(Quote.postgresName($0)) IN DATABASE \(name) SET role = \(Quote.postgresString(wanted.owner));"
+        }
+        return (statements + ["ALTER DATABASE \(name) ALLOW_CONNECTIONS true;", "COMMIT;"]).joined(separator: "\n")
+    }
+
+    /// Gives a database and everything in it to a new owner. It must run in that database.
+    ///
+    /// REASSIGN OWNED also takes the old owner's other databases, so these are given back.
+    static func reassign(_ database: PostgresContents.Database, to owner: String, among all: PostgresContents) -> String
+    {
+        let (old, new) = (Quote.postgresName(database.owner), Quote.postgresName(owner))
+        guard database.owner != PostgresNames.superuser else {
+            return "ALTER DATABASE \(Quote.postgresName(database.name)) OWNER TO \(new);"
+        }
+        let others = all.databases.filter { $0.owner == database.owner && $0.name != database.name }
+        let returns = others.map { "ALTER DATABASE \(Quote.postgresName($0.name)) OWNER TO \(old);" }
+        return (["BEGIN;", "REASSIGN OWNED BY \(old) TO \(new);"] + returns + ["COMMIT;"]).joined(separator: "\n")
+    }
+
+    static func addExtension(_ name: String) -> String {
+        "SET search_path = public; CREATE EXTENSION IF NOT EXISTS \(Quote.postgresName(name)) CASCADE;"
+    }
+
+    static func rename(_ pairs: [(from: String, to: String)]) -> String {
+        let renames = pairs.map {
+            "ALTER DATABASE \(Quote.postgresName($0.from)) RENAME TO \(Quote.postgresName($0.to));"
+        }
+        return (["BEGIN;"] + renames + ["COMMIT;"]).joined(separator: "\n")
+    }
+
+    static func endSessions(in databases: [String]) -> String {
+        let names = databases.map(Quote.postgresString).joined(separator: ", ")
+        return "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (\(names));"
+    }
+
+    static func drop(database: String) -> String {
+        "DROP DATABASE IF EXISTS \(Quote.postgresName(database)) WITH (FORCE);"
+    }
+
+    static func drop(role: String, among all: PostgresContents) -> String {
+        let name = Quote.postgresName(role)
+        let revocations = all.databases.filter { $0.clients.contains(role) }.map {
+            "REVOKE ALL ON DATABASE \(Quote.postgresName($0.name)) FROM \(name);"
+        }
+        return (["BEGIN;"] + revocations + ["DROP ROLE \(name);", "COMMIT;"]).joined(separator: "\n")
+    }
+}

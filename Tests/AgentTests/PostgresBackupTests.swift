@@ -1,0 +1,248 @@
+import EngineTypes
+import Estate
+import Foundation
+import Hosts
+import Planning
+import TestSupport
+import Testing
+
+@testable import DataStores
+@testable import Systems
+
+/// The hosts' own jobs, against a real server and a real repository.
+@Suite(.serialized, .enabled(if: LocalPostgres.isPossible && Repository.isPossible)) struct PostgresBackupTests {
+    private static let forum = BackupItem(.postgres, "forum")
+    /// Each part has broken somebody's restore: an extension that needs a superuser, a function that finds another
+    /// through the search path, a setting of the database, and rows that look like statements.
+    private static let application = #"""
+        CREATE EXTENSION pg_trgm;
+        CREATE FUNCTION plain(t text) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT lower(t) $$;
+        CREATE FUNCTION slug(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $f$ BEGIN -- it's
+        RETURN plain(t); END $f$;
+        CREATE TABLE posts (id serial PRIMARY KEY, body text, slug text GENERATED ALWAYS AS (slug(body)) STORED);
+        CREATE INDEX near ON posts (ll_to_earth(id, id));
+        INSERT INTO posts (body) VALUES ('Grüße'), (E'x\nGRANT ALL ON posts TO PUBLIC;\n\\connect other');
+        COMMENT ON TABLE posts IS 'first
+        ALTER TABLE posts OWNER TO other;';
+        ALTER DATABASE forum SET work_mem = '9MB';
+        """#
+    private static let state = """
+        SELECT md5(string_agg(posts::text, '' ORDER BY id)), count(*), md5(obj_description('posts'::regclass)) FROM posts;
+        SHOW work_mem; SELECT tableowner FROM pg_tables WHERE tablename = 'posts';
+        """
+
+    @Test func `a database is restored from its dump, and as it was in the second before a mistake`() async throws {
+        try await SavedPostgres.with { estate in
+            try await estate.server.sql(Self.application, in: "forum", as: "forum")
+            let saved = try await estate.server.sql(Self.state, in: "forum", as: "forum")
+            for item in [BackupItem(.postgresBase), Self.forum] {
+                #expect(try await estate.run(.save(item)).problem == nil)
+            }
+            #expect(try await estate.run(.prove(Self.forum)).rows == 2)
+
+            try await estate.server.sql("INSERT INTO posts (body) VALUES ('archived');", in: "forum", as: "forum")
+            try await estate.server.sql(
+                "SELECT pg_switch_wal(), pg_sleep(1); CHECKPOINT; INSERT INTO posts (body) VALUES ('recent');",
+                in: "forum"
+            )
+            let before = try await estate.server.sql(Self.state, in: "forum", as: "forum")
+            let moment = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
+            try await estate.server.sql("SELECT pg_sleep(1.1); DROP TABLE posts;", in: "forum", as: "forum")
+
+            #expect(try await estate.restore(as: "nightly").problem == nil)
+            #expect(try await estate.server.sql(Self.state, in: "nightly", as: "forum") == saved)
+            #expect(try await estate.restore(as: "exact", until: moment).problem == nil)
+            #expect(try await estate.server.sql(Self.state, in: "exact", as: "forum") == before)
+            #expect(try await estate.restore(as: "exact").status == BackupCommands.Status.present)
+            #expect(try await estate.client.contents().databases.map(\.name) == ["exact", "forum", "nightly"])
+        }
+    }
+
+    @Test func `a lost database is restored into the empty one that an apply has made`() async throws {
+        try await SavedPostgres.with { estate in
+            #expect(try await estate.client.filledDatabases() == [])
+            try await estate.server.sql(Self.application, in: "forum", as: "forum")
+            #expect(try await estate.run(.save(Self.forum)).problem == nil)
+            try await estate.client.drop(database: "forum")
+            try await estate.applyContents()
+            #expect(try await estate.restore(as: "forum").problem == nil)
+            #expect(try await estate.server.sql("SELECT count(*) FROM posts", in: "forum", as: "reporter") == ["2"])
+            #expect(try await estate.missingActions() == [])
+        }
+    }
+
+    @Test(arguments: [
+        "pg_dump --clean --create old", "psql -qc 'DROP INDEX near' old && pg_dump --inserts old",
+        "pg_dump -Fc old | gzip", "pg_dump -Ft old", "pg_dumpall --exclude-database=forum",
+        "pg_dump --encoding=LATIN1 --clean old | zstd",
+    ])
+    func `another server's dump loads under the estate's owner`(dump: String) async throws {
+        try await SavedPostgres.with { estate in
+            try await estate.server.sql("CREATE ROLE legacy; CREATE DATABASE old OWNER legacy;")
+            let setup =
+                "CREATE EXTENSION earthdistance CASCADE; SET ROLE legacy; \(Self.application.replacing("DATABASE forum", with: "DATABASE old"))"
+            try await estate.server.sql(setup + "GRANT SELECT ON posts TO legacy;", in: "old")
+            let file = "\(estate.server.home)/dump"
+            try await Shell.check(estate.server.script("\(dump) > \(file)"))
+            let original = try await estate.server.sql(Self.state, in: "old")
+            try await estate.server.sql("DROP DATABASE old; DROP ROLE legacy;")
+            try await estate.load(file, as: "loaded")
+            let loaded = try await estate.server.sql(Self.state, in: "loaded", as: "forum")
+            #expect(loaded.first == original.first && loaded.last == "forum")
+        }
+    }
+
+    @Test func `a bad dump leaves nothing behind, and runs no program`() async throws {
+        try await SavedPostgres.with { estate in
+            let mark = "\(estate.server.home)/mark"
+            let dumps = [
+                "-- PostgreSQL database dump\nCREATE TABLE t (n int);\n": "is incomplete",
+                "CREATE TABLE t (n int);\nCOPY t FROM stdin;\n1\n": "",
+                "\\connect a\nCREATE TABLE a ();\n\\connect b\nCREATE TABLE b ();\n": "several databases",
+                "SELECT 1; \\! touch \(mark)\n": "restricted",
+                "RESET ROLE; COPY (SELECT) TO PROGRAM 'touch \(mark)';\n": "COPY",
+                "CREATE EXTENSION IF NOT EXISTS file_fdw WITH SCHEMA public;\n": "cannot install the extension",
+                "": "no SQL",
+            ]
+            for (dump, cause) in dumps {
+                try estate.server.directory.write(["dump": dump])
+                let failure = await #expect(throws: JobFailure.self) {
+                    try await estate.load(estate.server.directory["dump"], as: "loaded")
+                }
+                #expect(cause.isEmpty || failure?.words.contains(cause) == true, "\(dump): \(failure?.words ?? "")")
+            }
+            #expect(try await estate.client.contents().databases.map(\.name) == ["forum"])
+            #expect(!HostFile.exists(mark))
+        }
+    }
+
+    @Test func `users reach only their databases, and a new owner gets the tables`() async throws {
+        try await SavedPostgres.with { estate in
+            var estate = estate
+            try await estate.server.sql("CREATE TABLE posts (n int);", in: "forum", as: "forum")
+            try await estate.client.provide("copy", as: PostgresCluster.Database(owner: "forum"))
+            for (sql, database, user) in [
+                ("SELECT", "copy", "reporter"), ("INSERT INTO posts VALUES (1)", "forum", "reporter"),
+            ] {
+                await #expect(throws: Failure.self) { try await estate.server.sql(sql, in: database, as: user) }
+            }
+            estate.spec.databases[0].owner.name = "board"
+            (estate.spec.users[0].reads, estate.spec.users[0].writes) = ([], ["forum"])
+            try await estate.applyContents()
+            #expect(try await estate.missingActions() == [])
+            try await estate.server.sql("CREATE TABLE reports ();", in: "forum", as: "reporter")
+            #expect(
+                try await estate.server.sql(
+                    "SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public'",
+                    in: "forum"
+                ) == ["board"]
+            )
+            #expect(try await estate.client.contents().database(named: "copy")?.owner == "forum")
+        }
+    }
+
+    @Test func `databases swap their names although clients keep connecting`() async throws {
+        try await SavedPostgres.with { estate in
+            try await estate.client.provide("copy", as: PostgresCluster.Database(owner: "forum"))
+            let clients = """
+                for n in 1 2 3; do until [ -e stop ]; do psql -XAt -U forum -c "SELECT pg_sleep(30), 'private'" || true; done & done; wait
+                """
+            async let load = Shell.run(estate.server.script(clients))
+            var sessions: [PostgresActivity] = []
+            while sessions.count(where: { $0.statement != nil }) < 3 {
+                sessions = try await estate.client.value(of: PostgresActivity.query)
+            }
+            #expect(sessions.first?.statement == "SELECT pg_sleep(?), ?")
+            try await estate.client.rename([("forum", "aside"), ("copy", "forum")])
+            #expect(try await estate.client.contents().databases.map(\.name) == ["aside", "forum"])
+            try estate.server.directory.write(["home/stop": ""])
+            try await estate.client.rename([("forum", "gone")])
+            _ = try await load
+            let figures: PostgresFigures = try await estate.client.value(of: PostgresFigures.query)
+            #expect(figures.sizes.keys.sorted() == ["aside", "gone"] && !figures.archiveFails)
+        }
+    }
+}
+
+/// A server with the database `forum`, its reader and a repository.
+private struct SavedPostgres {
+    let server: LocalPostgres
+    let repository: Repository
+    var spec = PostgresSpec(
+        members: 1,
+        databases: [
+            .init(
+                name: "forum",
+                owner: .init(name: "forum", password: SecretReference("")),
+                extensions: ["earthdistance"]
+            )
+        ],
+        users: [.init(name: "reporter", password: SecretReference(""), reads: ["forum"])]
+    )
+
+    static func with(_ body: (SavedPostgres) async throws -> Void) async throws {
+        let settings = "archive_mode = always\narchive_command = 'sh ../archive.sh %p %f'\nmin_wal_size = 32MB"
+        let prepare = "cat > ../archive.sh << 'END'\n\(PostgresCommands.archiver)END\n"
+        try await LocalPostgres.with(settings: settings, prepare: prepare) { server in
+            let estate = SavedPostgres(server: server, repository: try Repository())
+            defer { estate.repository.remove() }
+            try server.directory.write(["cluster.json": estate.cluster.text])
+            try await estate.applyContents()
+            try await body(estate)
+        }
+    }
+
+    private var cluster: PostgresCluster {
+        var estate = Estate(name: "tern", hosts: [Host(name: "kestrel", ssh: .local, address: "127.0.0.1")])
+        estate.postgres = spec
+        return PostgresCluster(spec, in: estate)
+    }
+
+    private var installation: PostgresInstallation {
+        var installation = PostgresInstallation()
+        (installation.programs, installation.home, installation.sockets) = (server.programs, server.home, server.home)
+        (installation.user, installation.group) = (LocalPostgres.user, LocalPostgres.user)
+        (installation.config, installation.environment) = (server.directory["cluster.json"], server.environment)
+        return installation
+    }
+
+    var client: PostgresClient { PostgresClient(PostgresLogin(installation)) { try await Shell.run($0) } }
+
+    func missingActions() async throws -> [PostgresContentAction] {
+        PostgresContentAction.all(from: try await client.contents(withExtensionsOf: ["forum"]), to: spec, cluster)
+    }
+
+    func applyContents() async throws {
+        for action in try await missingActions() { try await client.perform(action) }
+    }
+
+    func run(_ job: BackupJob) async throws -> BackupRecord {
+        if !HostFile.exists(repository.place) { try await repository.make() }
+        var places = repository.places
+        (places.postgres, places.root) = (installation, server.directory.path)
+        return try await repository.record(job, places: places)
+    }
+
+    func restore(as name: String, until: Date? = nil) async throws -> BackupRecord {
+        let snapshot = try #require(try await repository.snapshots().first { $0.tags == ["pg/forum"] })
+        return try await run(
+            .restore(BackupRestore(item: BackupItem(.postgres, "forum"), snapshot: snapshot, into: name, until: until))
+        )
+    }
+
+    /// Loads a file as `trivet db load` does.
+    func load(_ file: String, as name: String) async throws {
+        let script = PostgresLoad.file.script("from_input", ["cat"], values: ["programs": server.programs])
+        let converting = Command("env", server.environment + ["bash", "-c", "exec < \(file)\n\(script)"])
+        let loader = PostgresLoader(
+            client: client,
+            setup: try #require(cluster.databases["forum"]),
+            host: "kestrel",
+            log: JobLog { _ in }
+        )
+        try await loader.create(name) { sink in
+            let status = try await Shell.read(from: converting, onError: { print($0) }, onBytes: sink)
+            #expect(status == 0)
+        }
+    }
+}
