@@ -20,9 +20,12 @@ struct DbDropCommand: AsyncParsableCommand {
     @Flag(help: "Delete a user instead of a database.") var user = false
     @Option(help: ArgumentHelp("Repeat the name to skip the confirmation prompt.", valueName: "name")) var confirm:
         String?
+    @OptionGroup var postgres: PostgresOption
 
     func run() async throws {
-        try await DatabaseRemoval(estate.context(), name: name, isUser: user, confirm: confirm).run()
+        try await DatabaseRemoval(estate.context(), name: name, isUser: user, confirm: confirm).run(
+            isPostgres: postgres.isChosen
+        )
     }
 }
 
@@ -35,7 +38,8 @@ struct DbRecoverCommand: AsyncParsableCommand {
             The agents recover the cluster automatically when no data can be lost. Use this command when they cannot,
             because members are missing or their data differs. It is refused while any member accepts writes.
 
-            Data that only other members have is set aside on their hosts when they rejoin.
+            With MariaDB, data that only other members have is set aside on their hosts when they rejoin. With
+            PostgreSQL it is lost.
 
             EXAMPLES
               trivet db recover kestrel
@@ -45,9 +49,14 @@ struct DbRecoverCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The host whose data is copied to the other members.", completion: .estate(.hosts)) var host: String
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @OptionGroup var postgres: PostgresOption
 
     func run() async throws {
-        try await DatabaseClient(estate.context(assumeYes: yes)).recover(from: host)
+        let context = try estate.context(assumeYes: yes)
+        if let access = try await PostgresAccess.meant(context, isChosen: postgres.isChosen) {
+            return try await access.recover(from: host)
+        }
+        try await DatabaseClient(context).recover(from: host)
     }
 }
 
@@ -70,12 +79,17 @@ struct DbRestartCommand: AsyncParsableCommand {
     @Argument(help: "The hosts whose database members to restart.", completion: .estate(.hosts)) var hosts: [String] =
         []
     @Flag(help: "Restart all members, one at a time.") var all = false
+    @OptionGroup var postgres: PostgresOption
 
     func validate() throws {
         if all != hosts.isEmpty { throw ValidationError("either name the hosts, or use --all") }
     }
 
     func run() async throws {
-        try await DatabaseClient(estate.context()).restart(hosts)
+        let context = try estate.context()
+        if let access = try await PostgresAccess.meant(context, isChosen: postgres.isChosen) {
+            return try await access.restart(hosts)
+        }
+        try await DatabaseClient(context).restart(hosts)
     }
 }

@@ -25,6 +25,9 @@ struct DbLoadCommand: AsyncParsableCommand {
             ?tls=verified to the address to require a certificate that the host trusts. MariaDB 11.4 and later can also
             verify the certificate through the password. Append ?tls=off to connect without TLS.
 
+            A dump for PostgreSQL is loaded into a new database, which then replaces the whole current one. It may be
+            SQL or an archive of pg_dump. --from takes postgres://USER@HOST:PORT/DATABASE, with libpq's options.
+
             EXAMPLES
               trivet db load forum forum.sql
               trivet db load forum forum.sql.gz
@@ -51,39 +54,60 @@ struct DbLoadCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let client = try DatabaseClient(estate.context(assumeYes: yes))
-        try client.database(database)
-        let source = try await source(client)
+        let context = try estate.context(assumeYes: yes)
         // Piping SQL into the command counts as confirmation.
         let isPiped = file == nil && from == nil && !Terminal.isInteractive
+        if let access = try await PostgresAccess.meant(context, database: database) {
+            return try await PostgresLoading(postgresSource(context), into: database, of: access).run(isAgreed: isPiped)
+        }
+        let client = try DatabaseClient(context)
+        try client.database(database)
+        let source = try await source(client)
         try await client.load(source, into: database, asRoot: root, isDirect: direct, isAgreed: isPiped)
     }
 
     private func source(_ client: DatabaseClient) async throws -> DatabaseLoading.Source {
         if let from {
             let server = try DatabaseSource(from)
-            return .server(server, password: try await password(of: server, client))
+            return .server(server, password: try await password(of: "\(server.user) at \(server.host)", client.context))
         }
         guard let file else { return .file(STDIN_FILENO, total: nil, form: .plain, name: "standard input") }
-        let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw HostFile.systemFailure("opening \(file)") }
-        let size = Inode(descriptor: descriptor).flatMap { $0.kind == .file ? $0.size : nil }
+        let (descriptor, size) = try Self.opened(file)
         return .file(descriptor, total: size, form: .init(file: file), name: file)
     }
 
-    private func password(of server: DatabaseSource, _ client: DatabaseClient) async throws -> Secret {
+    private func postgresSource(_ context: OperationContext) async throws -> PostgresLoading.Source {
+        guard !root, !direct else {
+            let next = "to run SQL in the current database, pipe it to `trivet db shell \(database)`"
+            throw Failure(.invalid, "--root and --direct apply only to MariaDB", next: next)
+        }
+        if let from {
+            let url = try PostgresURL(from)
+            return .server(url, password: try await password(of: url.login, context))
+        }
+        let (descriptor, size) = try file.map(Self.opened) ?? (STDIN_FILENO, nil)
+        return .file(descriptor, total: size)
+    }
+
+    private static func opened(_ file: String) throws -> (descriptor: Int32, size: Int?) {
+        let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw HostFile.systemFailure("opening \(file)") }
+        return (descriptor, Inode(descriptor: descriptor).flatMap { $0.kind == .file ? $0.size : nil })
+    }
+
+    private func password(of login: String, _ context: OperationContext) async throws -> Secret {
         if let name = passwordSecret {
-            guard let secret = try await client.workspace.store.load()[name] else {
+            guard let secret = try await context.workspace.store.load()[name] else {
                 throw Failure(.invalid, "there is no secret \(name)", next: "trivet secret set \(name)")
             }
             return secret
         }
         if let given = ProcessInfo.processInfo.environment["TRIVET_FROM_PASSWORD"] { return Secret(given) }
-        guard Terminal.isInteractive, let typed = unsafe getpass("Password of \(server.user) at \(server.host): ")
+        guard Terminal.isInteractive, let typed = unsafe getpass("Password of \(login): ")
         else {
             throw Failure(
                 .invalid,
-                "the password of \(server.user) at \(server.host) is not known",
+                "the password of \(login) is not known",
                 next: "set TRIVET_FROM_PASSWORD, or name a secret: --password-secret NAME"
             )
         }

@@ -10,8 +10,9 @@ struct DbReplaceCommand: AsyncParsableCommand {
             Use this command to switch to a copy that `trivet restore` made. The previous tables move to a new database
             with a timestamped name. To undo the change, run the command again with that name.
 
-            Clients see the new tables from their next statement on. Views, routines and events do not change. A
-            restored copy is deleted once all its tables have moved.
+            With MariaDB, clients see the new tables from their next statement on. Views, routines and events do not
+            change. A restored copy is deleted once all its tables have moved. With PostgreSQL, the whole databases swap
+            their names, and clients must connect again.
 
             EXAMPLES
               trivet db replace forum forum_2026_12_15
@@ -26,9 +27,11 @@ struct DbReplaceCommand: AsyncParsableCommand {
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
+        let context = try estate.context(assumeYes: yes)
+        let isPostgres = try await PostgresAccess.meant(context, database: database) != nil
         try await DataReplacer(
-            estate.context(assumeYes: yes),
-            store: MariaDBStore(),
+            context,
+            store: isPostgres ? PostgresStore() : MariaDBStore(),
             name: database,
             other: other,
             table: table

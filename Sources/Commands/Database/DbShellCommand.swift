@@ -9,10 +9,10 @@ import Workspace
 struct DbShellCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shell",
-        abstract: "Open the MariaDB client for a database.",
+        abstract: "Open the MariaDB client or psql for a database.",
         discussion: """
-            The client connects through the router as the database's own user. With --root it connects directly to a
-            member as MariaDB's root. You can pipe statements to standard input.
+            The client logs in as the database's own user. With --root it connects directly to a member as its
+            superuser. You can pipe statements to standard input.
 
             EXAMPLES
               trivet db shell forum
@@ -27,11 +27,21 @@ struct DbShellCommand: AsyncParsableCommand {
         String?
     @Option(help: ArgumentHelp("Log in as this user of the estate.", valueName: "name"), completion: .estate(.users))
     var user: String?
-    @Flag(help: "Connect directly to a database member as MariaDB's root.") var root = false
+    @Flag(help: "Connect directly to a database member as its superuser.") var root = false
     @Option(help: ArgumentHelp("Run the client on this host.", valueName: "name"), completion: .estate(.hosts))
     var host: String?
+    @OptionGroup var postgres: PostgresOption
 
     func run() async throws {
+        if let access = try await PostgresAccess.meant(
+            estate.context(),
+            database: database,
+            isChosen: postgres.isChosen
+        ) {
+            let role = root ? PostgresNames.superuser : user
+            let psql = try await access.shell(in: database, as: role, on: host, terminal: Terminal.isInteractive)
+            try ProcessReplacement.become(psql)
+        }
         let client = try DatabaseClient(estate.context(), looks: true)
         let place = try await place(client)
         let login = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : try login(client)
@@ -66,8 +76,8 @@ struct DbDumpCommand: AsyncParsableCommand {
         commandName: "dump",
         abstract: "Write a consistent SQL dump of a database to standard output.",
         discussion: """
-            If possible, the dump comes from a member other than the writer. It does not block applications. Broken
-            views are skipped with a warning.
+            The dump does not block applications. That of MariaDB comes from a member other than the writer if
+            possible, and skips broken views with a warning.
 
             EXAMPLES
               trivet db dump forum > forum.sql
@@ -79,6 +89,9 @@ struct DbDumpCommand: AsyncParsableCommand {
     @Argument(help: "The database.", completion: .estate(.databases)) var database: String
 
     func run() async throws {
+        if let access = try await PostgresAccess.meant(estate.context(), database: database) {
+            try ProcessReplacement.become(await access.dump(of: database))
+        }
         let client = try DatabaseClient(estate.context(), looks: true)
         let host = try client.server(try await client.status(), isReader: true)
         if !client.spec.databases.contains(where: { $0.name == database }) {
@@ -112,7 +125,31 @@ struct DbUsersCommand: AsyncParsableCommand {
     @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
-        let client = try DatabaseClient(estate.context(), looks: true)
+        let context = try estate.context()
+        let known = try context.workspace.draft()
+        let hasOnlyPostgres = known.database == nil && known.postgres != nil
+        let mariaDB = hasOnlyPostgres ? [] : try await Self.rows(of: DatabaseClient(context, looks: true))
+        let postgres = known.postgres == nil ? [] : try await Self.rows(of: PostgresAccess(context))
+        try Listing.print(mariaDB + postgres, as: format)
+    }
+
+    private static func rows(of access: PostgresAccess) async throws -> [DatabaseUserRow] {
+        let contents = try await access.contents()
+        let kept = contents.keptUsers(beside: access.spec)
+        let names = contents.roles.map(\.name).filter { name in
+            kept.contains(name) || access.spec.allUsers.contains { $0.name == name }
+        }
+        return names.map { name in
+            DatabaseUserRow(
+                name: name,
+                place: "PostgreSQL",
+                isKept: kept.contains(name),
+                rights: contents.rights(of: name)
+            )
+        }
+    }
+
+    private static func rows(of client: DatabaseClient) async throws -> [DatabaseUserRow] {
         let contents = try await client.contents(on: try client.server(try await client.status(), isReader: true))
         let kept = client.extra(contents).accounts
         let named = client.spec.allUsers
@@ -127,7 +164,7 @@ struct DbUsersCommand: AsyncParsableCommand {
                     rights: account.grants.filter { !$0.hasPrefix("USAGE ") }
                 )
             }
-        try Listing.print(rows.sorted { ($0.name, $0.place) < ($1.name, $1.place) }, as: format)
+        return rows.sorted { ($0.name, $0.place) < ($1.name, $1.place) }
     }
 }
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import Estate
 import Operations
 import Systems
+import Workspace
 
 struct DbStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -21,13 +22,19 @@ struct DbStatusCommand: AsyncParsableCommand {
     @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
-        let client = try DatabaseClient(estate.context(), looks: true)
-        let report = try await client.report()
+        let context = try estate.context()
+        let known = try context.workspace.draft()
+        let hasOnlyPostgres = known.database == nil && known.postgres != nil
+        let mariaDB = hasOnlyPostgres ? nil : try await DatabaseClient(context, looks: true).report()
+        let postgres = known.postgres == nil ? nil : try await PostgresAccess(context).report()
         switch format {
-        case .json: try Listing.json(report)
-        case .text: print(DatabaseText.render(report))
+        case .json: try Listing.json(BothEngines(mariaDB: mariaDB, postgres: postgres))
+        case .text:
+            let texts = [mariaDB.map(DatabaseText.render), postgres.map { PostgresText.render($0, of: known.name) }]
+            print(texts.compactMap(\.self).joined(separator: "\n\n"))
         }
-        if !report.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
+        let problems: [String] = (mariaDB?.problems ?? []) + (postgres?.problems ?? [])
+        if !problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 

@@ -24,12 +24,16 @@ struct DbTopCommand: AsyncParsableCommand {
     @Flag(help: "Print the table once and exit.") var once = false
     @Option(help: ArgumentHelp("Set the refresh interval.", valueName: "seconds")) var every = 1.0
     @Option(help: "Choose the output format.") var format = OutputFormat.text
+    @OptionGroup var postgres: PostgresOption
 
     func validate() throws {
         if !(0.1...3600).contains(every) { throw ValidationError("--every takes 0.1 to 3600 seconds") }
     }
 
     func run() async throws {
+        if let access = try await PostgresAccess.meant(estate.context(), isChosen: postgres.isChosen) {
+            return try await show(access)
+        }
         let client = try DatabaseClient(estate.context(), looks: true)
         let hosts = EstateClient(client.context)
         guard format == .text, !once, LiveTable.isPossible else {
@@ -54,6 +58,45 @@ struct DbTopCommand: AsyncParsableCommand {
                 try await Task.sleep(for: .seconds(1))
             }
         }
+    }
+}
+
+extension DbTopCommand {
+    private func show(_ access: PostgresAccess) async throws {
+        func shown(_ sessions: [PostgresActivity]) -> [PostgresActivity] {
+            sessions.filter { all || $0.isInTransaction }
+        }
+        func lines(_ sessions: [PostgresActivity]) -> [String] {
+            let running = sessions.count { $0.milliseconds != nil }
+            let head = "\(access.estate.name): \(sessions.count) sessions on PostgreSQL, \(running) running a statement"
+            let rows = shown(sessions)
+            return [head] + (rows.isEmpty ? [] : [""] + Listing.table(rows).split(separator: "\n").map(String.init))
+        }
+        guard format == .text else { return try Listing.json(["sessions": shown(await access.sessions())]) }
+        guard !once, LiveTable.isPossible else {
+            return print(lines(try await access.sessions()).joined(separator: "\n"))
+        }
+        let table = LiveTable()
+        while true {
+            do { table.show(lines(try await access.sessions())) } catch let failure as Failure
+                where failure.kind != .invalid
+            {
+                table.show(failure.description.split(separator: "\n").map(String.init))
+            }
+            try await Task.sleep(for: .seconds(every))
+        }
+    }
+}
+
+extension PostgresActivity: Listable {
+    static let columns = ["TIME", "PID", "USER", "DATABASE", "WAITS FOR", "STATEMENT"]
+
+    var cells: [String] {
+        [
+            milliseconds.map(DatabaseSession.time) ?? "-", "\(id)", user, Terminal.visible(database),
+            blockers.map(String.init).joined(separator: ", "),
+            statement.map(DatabaseSession.oneLine) ?? (isInTransaction ? "(holds an open transaction)" : ""),
+        ]
     }
 }
 
@@ -102,7 +145,7 @@ extension DatabaseSession: Listable {
         return "\(milliseconds / 1000).\(hundredths < 10 ? "0" : "")\(hundredths) s"
     }
 
-    private static func oneLine(_ text: String) -> String {
+    static func oneLine(_ text: String) -> String {
         Terminal.visible(text.split(whereSeparator: \.isWhitespace).joined(separator: " "))
     }
 }

@@ -14,8 +14,9 @@ enum EstateCompletion {
         case .hosts: return estate.hosts.map(\.name)
         case .stacks: return estate.stacks.map(\.name)
         case .jobs: return estate.jobs.map(\.name)
-        case .databases: return estate.database?.databases.map(\.name) ?? []
-        case .users: return estate.database?.allUsers.map(\.name) ?? []
+        case .databases: return estate.databaseNames
+        case .users:
+            return (estate.database?.allUsers.map(\.name) ?? []) + (estate.postgres?.allUsers.map(\.name) ?? [])
         case .routes: return estate.routeKeys.map(\.description)
         case .services, .volumes:
             let stacks = EstateCheck.check(estateText: text, file: "", files: workspace.files, secretNames: nil).stacks

@@ -73,7 +73,8 @@ package struct TrivetCommand: AsyncParsableCommand {
     private static let internalCommands: [any ParsableCommand.Type] = [
         AgentCommand.self, RouterCommand.self, HostSessionCommand.self, VolumeStandInCommand.self,
         DatabaseChangesCommand.self, HandOverLeadCommand.self, RequestRecorderCommand.self, EdgeStandInCommand.self,
-        DNSChallengeCommand.self, MoveJobCommand.self, BackupJobCommand.self,
+        DNSChallengeCommand.self, MoveJobCommand.self, BackupJobCommand.self, PostgresRouterCommand.self,
+        PostgresLoadCommand.self,
     ]
 
     package init() {}

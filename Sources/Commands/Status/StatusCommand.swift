@@ -90,7 +90,7 @@ enum StatusText {
         var next = silent.map { "trivet plan --host \($0)    tests SSH access and shows what is missing" }
         next += ailing.map { "trivet plan --host \($0.name)    shows what is missing; `trivet apply` fixes it" }
         next += Set(status.hosts.flatMap { $0.health.values.compactMap(\.next) }).sorted()
-        if status.database?.problems.isEmpty == false {
+        if status.database?.problems.isEmpty == false || status.postgres?.problems.isEmpty == false {
             next.append("trivet db status    shows the state of each database member")
         }
         let behind = status.hosts.filter { !($0.updates?.isComplete ?? true) }.map(\.name)

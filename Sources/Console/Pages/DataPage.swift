@@ -11,7 +11,10 @@ struct DataPage: Page {
     var needs: ConsoleDetails.Selection? { ConsoleDetails.Selection([.databases]) }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
-        "<h1>Data</h1>\(files(snapshot.status.storage, now))\(volumes(snapshot.volumes))\(databases(snapshot))"
+        """
+        <h1>Data</h1>\(files(snapshot.status.storage, now))\(volumes(snapshot.volumes))\(databases(snapshot))\
+        \(postgres(snapshot.status.postgres))
+        """
     }
 
     private func files(_ storage: StorageStatus?, _ now: Date) -> HTML {
@@ -57,6 +60,23 @@ struct DataPage: Page {
             "<tr><td>\(one.name)</td><td>\(one.tables)</td><td data-n=\"\(one.bytes)\">\(ByteCount.text(one.bytes))</td></tr>"
         }
         return Table.render(["Database", "Tables", "Size"], rows)
+    }
+
+    private func postgres(_ status: PostgresStatus?) -> HTML {
+        guard let status else { return "" }
+        let sizes = (status.report(of: status.primary)?.figures?.sizes ?? [:]).sorted { $0.key < $1.key }.map {
+            name,
+            bytes -> HTML in
+            "<tr><td>\(name)</td><td data-n=\"\(bytes)\">\(ByteCount.text(bytes))</td></tr>"
+        }
+        let members = status.members.map { member -> HTML in
+            let state = status.isReady(member.host) ? PageText.good(member.words) : PageText.bad(member.words)
+            return "<tr><td><a href=\"/hosts/\(member.host)\">\(member.host)</a></td><td>\(state)</td></tr>"
+        }
+        return """
+            <h2>PostgreSQL</h2>\(status.problems.map { "<p>\(PageText.bad($0))</p>" as HTML })
+            \(sizes.isEmpty ? "" : Table.render(["Database", "Size"], sizes))\(Table.render(["Member", "State"], members))
+            """
     }
 
     private func databases(_ snapshot: Snapshot) -> HTML {

@@ -74,6 +74,7 @@ struct StatusPage: Page {
         }
         var roles = host.swarm?.leader == true ? ["Swarm leader"] : []
         if snapshot.status.database?.writer == host.name { roles.append("database writer") }
+        if snapshot.status.postgres?.primary == host.name { roles.append("PostgreSQL primary") }
         let count = snapshot.containers.count { $0.host == host.name && $0.state == .running && !$0.stack.isEmpty }
         let consequence =
             snapshot.status.hosts.count == 1
@@ -147,6 +148,12 @@ struct StatusPage: Page {
                 database.problems.isEmpty
                 ? PageText.good(PageText.count(database.members.count, "member")) : PageText.bad(database.problems[0])
             rows.append("<div class=\"pair\"><span>Databases</span>\(state)</div>")
+        }
+        if let postgres = status.postgres {
+            let state =
+                postgres.problems.first.map(PageText.bad)
+                ?? PageText.good(PageText.count(postgres.members.count, "member"))
+            rows.append("<div class=\"pair\"><span>PostgreSQL</span>\(state)</div>")
         }
         return rows.isEmpty ? "" : "<section><div class=\"head\"><h2>Data</h2></div>\(rows)</section>"
     }

@@ -17,7 +17,11 @@ package struct DatabaseRemoval: Workflow {
         self.confirm = confirm
     }
 
-    package func run() async throws {
+    /// - Parameter isPostgres: whether the operator has chosen PostgreSQL, which matters for a user.
+    package func run(isPostgres: Bool = false) async throws {
+        if let postgres = try await PostgresAccess.meant(context, database: isUser ? nil : name, isChosen: isPostgres) {
+            return try await postgres.drop(name, isUser: isUser, confirm: ask)
+        }
         let client = try DatabaseClient(context)
         let server = try client.server(try await client.status())
         let contents = try await client.contents(on: server)
