@@ -181,6 +181,29 @@ import Testing
         #expect(refused.addition.faults.map(\.remedy) == ["leave out `--estate-database`"])
     }
 
+    @Test func `lead to the estate's PostgreSQL on request, under a name that is not the superuser's`() throws {
+        let services = """
+              web:
+                image: a
+                environment: { DATABASE_URL: "postgresql://postgres:secret@db:5432/postgres?sslmode=disable", PGHOST: db, PGUSER: postgres }
+              db:
+                image: pgvector/pgvector:pg16
+                environment: { POSTGRES_PASSWORD: secret }
+            """
+        let choices = AdditionChoices(usesEstateDatabase: true)
+        let added = try Added(services, choices: choices)
+        let url = added["web", "DATABASE_URL"]
+        #expect(url.hasPrefix("postgresql://app:") && url.hasSuffix("@10.77.255.1:5432/app?sslmode=disable"))
+        #expect([added["web", "PGHOST"], added["web", "PGUSER"]] == ["10.77.255.1", "app"])
+        #expect(added.result.estate?.postgres?.database(named: "app")?.extensions == ["vector"])
+        #expect(try Added(services).decisions.contains("the estate's PostgreSQL"))
+        let special = services.replacing(
+            "pgvector/pgvector:pg16",
+            with: "ghcr.io/immich-app/postgres:14-vectorchord0.4.3"
+        )
+        #expect(try Added(special, choices: choices).addition.faults.first?.problem.contains("vectorchord") == true)
+    }
+
     @Test func `the estate's database leaves no secret for the root account of the removed server`() throws {
         let services = """
               server:

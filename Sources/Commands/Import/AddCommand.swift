@@ -55,7 +55,8 @@ struct AddCommand: AsyncParsableCommand {
     ) var allowedPaths: [String] = []
     @Option(help: "Keep or replace the passwords in the files. By default, they stay if data comes along.")
     var passwords: PasswordChoice?
-    @Flag(help: "Use the estate's database instead of the stack's MariaDB or MySQL service.") var estateDatabase = false
+    @Flag(help: "Use the estate's database instead of the stack's MariaDB, MySQL or PostgreSQL service.")
+    var estateDatabase = false
     @Flag(name: .shortAndLong, help: "Skip all prompts. Unset variables stay empty, and privileges are granted.")
     var yes =
         false

@@ -9,11 +9,12 @@ package enum EstateText {
     }
 
     /// Returns the estate file with a database added, or nil if the file's layout does not allow the insertion.
-    package static func adding(database: Database, to text: String) -> String? {
+    package static func adding(database: AddedDatabase, to text: String) -> String? {
         var entry = YAMLValue.mapping([])
-        if database.owner.name != database.name { entry["user"] = .text(database.owner.name) }
-        entry["password"] = .secret(named: database.owner.password.name)
-        return adding(entry, at: ["database", "databases", database.name], to: text)
+        if database.user != database.name { entry["user"] = .text(database.user) }
+        entry["password"] = .secret(named: database.password.name)
+        if !database.extensions.isEmpty { entry["extensions"] = .texts(database.extensions) }
+        return adding(entry, at: database.path, to: text)
     }
 
     /// Returns the estate file with redirects under `edge.routes`, or nil if its layout does not allow the insertion.

@@ -1,18 +1,19 @@
 import Escaping
 import Estate
 
-/// Offers the estate's database in place of a MariaDB or MySQL service of the stack.
+/// Offers the estate's database in place of a MariaDB, MySQL or PostgreSQL service of the stack.
 extension StackAddition {
     func offerEstateDatabase(_ services: [ServiceConversion]) {
         guard !services.isEmpty else { return }
-        let servers = services.filter { DumpEngine(image: $0.image) == .mariadb }
+        let servers = services.filter { $0.engine != .off }
         guard servers.count == 1, services.count > 1, let server = servers.first else {
-            return refuseEstateDatabase("the stack is not an application with one MariaDB or MySQL service")
+            return refuseEstateDatabase("the stack is not an application with one MariaDB, MySQL or PostgreSQL service")
         }
         let clients = services.filter { $0 !== server }
         if let obstacle = obstacle(toReplacing: server, clients: clients) { return refuseEstateDatabase(obstacle) }
         let variables: [Credential] = clients.flatMap { environmentValues(of: $0) }
         let found = BundledDatabase(
+            server.engine,
             hosts: databaseHosts(of: server, clients: clients),
             server: environmentValues(of: server),
             clients: variables,
@@ -24,14 +25,23 @@ extension StackAddition {
         }
         guard answers.choices.usesEstateDatabase || agreesToReplace(server) else {
             return decisions.append(
-                "The service \(server.name) is the stack's own database server. To use the estate's MariaDB instead, add the stack with `--estate-database`."
+                "The service \(server.name) is the stack's own database server. To use the estate's \(server.engine.title) instead, add the stack with `--estate-database`."
             )
         }
         dropService(server, among: clients)
         connect(clients, to: bundled)
+        database?.extensions = server.extensions
         dropUnusedRootPassword()
         remarks.append("the estate's database \(bundled.newName) replaces the service \(server.name)")
-        if !server.image.containsBytes("mariadb") {
+        noteDifferences(from: server)
+    }
+
+    private func noteDifferences(from server: ServiceConversion) {
+        if server.engine == .postgres {
+            decisions.append(
+                "The application is no longer PostgreSQL's superuser. If it needs extensions, list them under `postgres` in the estate file."
+            )
+        } else if !server.image.containsBytes("mariadb") {
             decisions.append("The estate runs MariaDB instead of MySQL. Check that the application supports it.")
         }
         if server.output["command"] != nil || server.output["configs"]?.isEmpty == false {
@@ -55,7 +65,9 @@ extension StackAddition {
     }
 
     private func agreesToReplace(_ server: ServiceConversion) -> Bool {
-        let question = Question(text: "Use the estate's MariaDB instead of the service \(server.name)? [y/N]")
+        let question = Question(
+            text: "Use the estate's \(server.engine.title) instead of the service \(server.name)? [y/N]"
+        )
         let answer: String = answers.ask(question).lowercased().filter { !$0.isWhitespace }
         return answer == "y" || answer == "yes"
     }
@@ -71,11 +83,17 @@ extension StackAddition {
         if mounts.contains(where: { $0["target"]?.text?.containsBytes("initdb") == true }) {
             return "\(server.name) is set up by its own scripts"
         }
-        let port: String = server.output["environment"]?["MYSQL_TCP_PORT"]?.text ?? "3306"
-        if port != "3306" || server.output["command"]?.flow.containsBytes("--port") == true {
+        if let name = server.foreignExtension { return "Debian has no package of the extension \(name) in its image" }
+        let port: String? = ["MYSQL_TCP_PORT", "PGPORT"].lazy.compactMap { server.output["environment"]?[$0]?.text }
+            .first
+        let command: String = server.output["command"]?.flow ?? ""
+        if port ?? "\(server.engine.port)" != "\(server.engine.port)"
+            || ["--port", "port=", "-p "].contains(where: command.containsBytes)
+        {
             return "\(server.name) sets its own port"
         }
-        if mounts.contains(where: { $0["target"]?.text?.containsBytes("run/mysqld") == true }) {
+        let targets: [String] = mounts.compactMap { $0["target"]?.text }
+        if targets.contains(where: { $0.containsBytes("run/mysqld") || $0.containsBytes("run/postgresql") }) {
             return "\(server.name) shares its socket"
         }
         return clients.first(where: \.hasOnlyInternalNetworks).map { "\($0.name) has only internal networks" }
@@ -123,9 +141,11 @@ extension StackAddition {
             password = VariableMark.text(for: variable)
         }
         guard let secret = secretName(of: password) else { return }
-        database = Database(
+        database = AddedDatabase(
+            isPostgres: bundled.engine == .postgres,
             name: bundled.newName,
-            owner: DatabaseUser(name: bundled.newUser, password: SecretReference(secret))
+            user: bundled.newUser,
+            password: SecretReference(secret)
         )
         var isConfigured = false
         for client in clients {
@@ -144,5 +164,18 @@ extension StackAddition {
             "If the application asks for its database, enter the host \(estate.network.service), the name \(bundled.newName), "
                 + "the user \(bundled.newUser) and the value of ESTATE_DB_PASSWORD."
         )
+    }
+}
+
+extension ServiceConversion {
+    fileprivate var engine: DumpEngine { DumpEngine(image: image) }
+
+    /// The extensions for which an application has chosen this image of PostgreSQL.
+    fileprivate var extensions: [String] {
+        [("postgis", "postgis"), ("pgvector", "vector")].filter { image.containsBytes($0.0) }.map(\.1)
+    }
+
+    fileprivate var foreignExtension: String? {
+        ["vectorchord", "pgvecto.rs", "pgvectors"].first(where: image.containsBytes)
     }
 }

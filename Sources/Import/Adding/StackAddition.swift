@@ -46,7 +46,7 @@ package final class StackAddition {
     /// The matters that the operator must still settle, as complete sentences.
     package internal(set) var decisions: [String] = []
     /// The database to declare in the estate file, if it replaces a service of the stack.
-    package internal(set) var database: Database?
+    package internal(set) var database: AddedDatabase?
     /// The redirects to declare under `edge.routes`, by route.
     package internal(set) var redirects: [String: RouteOptions] = [:]
     /// The paths of the imported files that were parsed as Compose or env files.

@@ -21,7 +21,7 @@ package struct AddedStack {
     package private(set) var remarks: [String] = []
     /// The matters that the operator must still settle.
     package private(set) var decisions: [String] = []
-    private let database: Database?
+    private let database: AddedDatabase?
     private let knownSecrets: KnownSecrets
     private var estateText = ""
     private let workspace: Workspace
@@ -90,7 +90,7 @@ package struct AddedStack {
             throw Failure(
                 .invalid,
                 "cannot find where to insert the database in \(workspace.file)",
-                next: "put `database:` on a line of its own in that file, with `engine:` below it"
+                next: "put `\(database.path[0]):` on a line of its own in that file, with its keys below it"
             )
         }
         return extended
@@ -201,7 +201,7 @@ package struct AddedStack {
     private func grants(in result: CheckResult) -> [Grant] {
         let services = result.stacks.first { $0.name == spec.name }?.services ?? []
         let own = result.secretUses.filter { $0.path.hasPrefix("stacks.\(spec.name).") }
-        let ownDatabase = database.map { "database.databases.\($0.name).password" }
+        let ownDatabase = database.map { ($0.path + ["password"]).joined(separator: ".") }
         let others = Set(result.secretUses.filter { !own.contains($0) && $0.path != ownDatabase }.map(\.name))
         let shared = own.map(\.name).filter(others.contains).map { Privilege(.estateSecret, $0) }
         return services.flatMap { service in
