@@ -38,6 +38,7 @@ nav:
           - guides/secrets.md
           - guides/volumes.md
           - guides/databases.md
+          - guides/postgres.md
           - guides/stack-databases.md
           - guides/jobs.md
           - guides/maintain-application.md
@@ -103,6 +104,7 @@ nav:
       - internals/edge.md
       - internals/files.md
       - internals/database.md
+      - internals/postgres.md
       - internals/backups.md
       - internals/migration.md
       - internals/monitoring.md
