@@ -58,6 +58,56 @@ import Testing
         }
     }
 
+    @Test func `row security, a role's settings and a publication do not break a restore`() async throws {
+        try await SavedPostgres.with { estate in
+            let application = """
+                CREATE TABLE notes AS SELECT 1 AS n; CREATE POLICY own ON notes TO forum USING (true);
+                ALTER TABLE notes ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                ALTER ROLE forum IN DATABASE forum SET work_mem = '7MB';
+                """
+            try await estate.server.sql(application, in: "forum", as: "forum")
+            try await estate.server.sql("CREATE PUBLICATION everything FOR ALL TABLES;", in: "forum")
+            #expect(try await estate.run(.save(Self.forum)).problem == nil)
+            #expect(try await estate.run(.prove(Self.forum)).rows == 1)
+            #expect(try await estate.restore(as: "copy").warnings?.first?.contains("publication") == true)
+            #expect(
+                try await estate.server.sql("SHOW work_mem; TABLE notes;", in: "copy", as: "forum") == ["7MB", "1"]
+            )
+        }
+    }
+
+    @Test func `a dropped database returns to the second before, with a warning about unlogged rows`() async throws {
+        try await SavedPostgres.with { estate in
+            let application = """
+                CREATE TABLE notes AS SELECT 1 AS n; CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
+                ALTER DATABASE forum SET local_preload_libraries = 'missing';
+                """
+            try await estate.server.sql(application, in: "forum", as: "forum")
+            for item in [BackupItem(.postgresBase), Self.forum] {
+                #expect(try await estate.run(.save(item)).problem == nil)
+            }
+            try await estate.server.sql("ALTER DATABASE forum RESET ALL;")
+            let moment = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
+            try await estate.server.sql("SELECT pg_sleep(1.1);")
+            try await estate.client.drop(database: "forum")
+            #expect(
+                try await estate.restore(as: "forum", until: moment).warnings?.first?.contains("public.cache") == true
+            )
+            #expect(try await estate.server.sql("TABLE notes;", in: "forum", as: "forum") == ["1"])
+        }
+    }
+
+    @Test func `only a log that reaches back to the base backup leads to later seconds`() {
+        let (base, dump) = (Date(timeIntervalSince1970: 1000), Date(timeIntervalSince1970: 3000))
+        var host = HostBackups(host: "kestrel", listing: .init(at: dump, snapshots: []))
+        host.listing?.savedSince = ["pg-base": base]
+        let reaches = [500.0, 2000].map { start in
+            host.postgresChanges = Date(timeIntervalSince1970: start)
+            return PostgresStore().canReachLaterMoments(from: dump, on: [host])
+        }
+        #expect(reaches == [true, false])
+    }
+
     @Test func `a lost database is restored into the empty one that an apply has made`() async throws {
         try await SavedPostgres.with { estate in
             #expect(try await estate.client.filledDatabases() == [])
@@ -102,6 +152,8 @@ import Testing
                 "SELECT 1; \\! touch \(mark)\n": "restricted",
                 "RESET ROLE; COPY (SELECT) TO PROGRAM 'touch \(mark)';\n": "COPY",
                 "CREATE EXTENSION IF NOT EXISTS file_fdw WITH SCHEMA public;\n": "cannot install the extension",
+                "CREATE TYPE mine AS ();\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
+                    "must come before",
                 "": "no SQL",
             ]
             for (dump, cause) in dumps {

@@ -60,7 +60,7 @@ import Testing
     @Test func `new hosts form a cluster that waits for standbys before it gets its databases`() throws {
         let goal = try Self.goal()
         let formation = [
-            "found h2", "join h3", "join h4", "configure", "start h2", "start h3", "start h4", "configure strict",
+            "found h2", "join h3", "join h4", "configure", "start h2", "start h3", "configure strict", "start h4",
         ]
         let contents = [
             "role trivet_router", "role trivet_restored", "role forum", "database forum", "extension vector forum",
@@ -71,7 +71,7 @@ import Testing
 
     @Test func `one member grows to three without a restart`() throws {
         let actions = decide(try Self.goal(), Self.formed(try Self.goal("members: 1, "))).actions
-        #expect(actions.map(\.id) == ["join h3", "join h4", "configure", "start h3", "start h4", "configure strict"])
+        #expect(actions.map(\.id) == ["join h3", "join h4", "configure", "start h3", "configure strict", "start h4"])
     }
 
     @Test func `no cluster is founded while a silent host may have the data`() throws {
@@ -119,6 +119,59 @@ import Testing
         #expect(
             decision.actions.isEmpty && decision.obstacles.first?.what.contains("h3 and h4 would no longer") == true
         )
+    }
+
+    /// The goal after a fourth host has taken the place of a member, which stays in the estate.
+    private static func goal(replacing former: String) throws -> PostgresGoal {
+        var estate = try goal().estate
+        let index = try #require(names.firstIndex(of: former))
+        estate.hosts.append(estate.hosts[index])
+        (estate.hosts[index].name, estate.hosts[index].address) = ("h5", "10.0.0.5")
+        return PostgresGoal(estate, try #require(estate.postgres))
+    }
+
+    @Test func `a member leaves only as a standby, and while the other two work`() throws {
+        var seen = Self.formed(try Self.goal())
+        seen.hosts["h5"] = ObservedPostgres.Host()
+        #expect(decide(try Self.goal(replacing: "h3"), seen).actions.first == .expel(id: "id-h3", name: "h3"))
+        #expect(decide(try Self.goal(replacing: "h2"), seen).obstacles.first?.next?.contains("host drain h2") == true)
+        seen.hosts["h4"] = nil
+        #expect(decide(try Self.goal(replacing: "h3"), seen).obstacles.first?.what.contains("its quorum") == true)
+    }
+
+    @Test func `no empty cluster replaces one whose only member has left the estate`() throws {
+        var seen = empty
+        seen.hosts["h3"]?.knownMembers = ["h1"]
+        let goal = try Self.goal("members: 1, ")
+        #expect(decide(goal, seen).obstacles.first?.what.contains("data is on h1") == true)
+        seen.hosts["h3"]?.knownMembers = ["h2"]
+        #expect(decide(goal, seen).warnings.first?.contains("trivet restore --all") == true)
+    }
+
+    @Test func `a single member gets a new etcd after a rename, and advice after the loss of its data`() throws {
+        let goal = try Self.goal("members: 1, ")
+        var seen = Self.formed(goal)
+        (seen.witness, seen.candidates) = ("h2", ["former"])
+        #expect(decide(goal, seen).actions == [.found("h2")])
+        seen.hosts["h2"]?.dataVersion = nil
+        #expect(decide(goal, seen).failure?.what.contains("data is gone") == true)
+    }
+
+    @Test func `an apply is not finished while commits wait for no standby`() throws {
+        let goal = try Self.goal()
+        var seen = Self.formed(goal)
+        seen.settings = goal.settings.shared(isStrict: false)
+        seen.hosts["h2"]?.server?.synchronousStandbys = []
+        #expect(decide(goal, seen).waiting?.contains("a standby") == true)
+    }
+
+    @Test func `a user who loses access to a database loses it to the copies too`() throws {
+        let goal = try Self.goal()
+        var seen = Self.formed(goal)
+        seen.contents?.databases.append(PostgresContents.Database(name: "copy", owner: "forum", clients: ["reporter"]))
+        #expect(decide(goal, seen).actions.isEmpty)
+        seen.contents?.databases[0].clients = ["reporter"]
+        #expect(decide(goal, seen).actions.map(\.id) == ["database copy", "database forum"])
     }
 
     @Test func `the data follows its host from Debian 12 to 13`() throws {

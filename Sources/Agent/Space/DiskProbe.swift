@@ -23,7 +23,7 @@ protocol DiskProbe: Sendable {
 struct HostDiskProbe: DiskProbe {
     static let logs = "/var/log"
     static let images = "/var/lib/docker"
-    static let engines = [DatabaseNames.data, "/var/lib/ceph", "/var/lib/containerd"]
+    static let engines = [DatabaseNames.data, PostgresNames.home, "/var/lib/ceph", "/var/lib/containerd"]
 
     /// Returns Docker's data directory, or nil if Docker does not report it.
     let images: @Sendable () async -> String?

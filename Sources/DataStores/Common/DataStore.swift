@@ -32,7 +32,7 @@ package protocol DataStore: Sendable {
     /// Whether the restore's target name, which may come from an untrusted source, is safe to use.
     func isValidTarget(of restore: BackupRestore) -> Bool
     /// Whether `host` can perform the restore. `hosts` holds the names of all hosts that take part.
-    func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool
+    func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: [HostBackups]) -> Bool
     /// Restores a backup. A ``ReplaceableStore`` does so under a name that is not in use.
     func restore(_ restore: BackupRestore, in context: JobContext) async throws
 }

@@ -67,7 +67,7 @@ package struct MariaDBStore: ReplaceableStore {
 
     /// Whether the host can restore a database. It must run a database server, which is recognised by its ability to
     /// back up the database accounts. For a point-in-time restore, it must also have the binary logs since the backup.
-    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: [HostBackups]) -> Bool {
         host.offers.contains(BackupItem(.users))
             && (restore.until == nil || host.hasChanges(since: restore.snapshot.time))
     }

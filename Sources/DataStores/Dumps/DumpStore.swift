@@ -38,7 +38,7 @@ package struct DumpStore: DataStore {
 
     package func isValidTarget(of restore: BackupRestore) -> Bool { VolumeName.isValid(restore.into) }
 
-    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: [HostBackups]) -> Bool {
         host.offers.contains(BackupItem(kind, restore.item.service))
     }
 

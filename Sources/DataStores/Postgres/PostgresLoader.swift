@@ -80,6 +80,8 @@ struct PostgresLoader: Sendable {
     }
 
     /// Lets the owner create those of Trivet's extensions that need a superuser, and fill their tables.
+    ///
+    /// An extension's script could call the owner's functions with all rights, so the dump must not have created any.
     private var extensionHelper: String {
         let known = PostgresExtension.all.map(Quote.postgresString).joined(separator: ", ")
         return """
@@ -90,9 +92,12 @@ struct PostgresLoader: Sendable {
             DECLARE filled regclass;
             BEGIN
               IF wanted NOT IN (\(known)) THEN RAISE 'Trivet cannot install the extension %', wanted; END IF;
+              IF session_user IN (SELECT pg_get_userbyid(proowner) FROM pg_proc UNION SELECT pg_get_userbyid(typowner) FROM pg_type
+                UNION SELECT pg_get_userbyid(oprowner) FROM pg_operator)
+              THEN RAISE 'the extension % must come before the other objects of the dump', wanted; END IF;
               EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I', wanted, place);
               FOR filled IN SELECT unnest(extconfig) FROM pg_extension WHERE extname = wanted LOOP
-                EXECUTE format('GRANT ALL ON %s TO %I', filled, session_user);
+                EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I', filled, session_user);
               END LOOP;
             END $$;
             """

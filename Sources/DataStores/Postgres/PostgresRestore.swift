@@ -25,18 +25,21 @@ struct PostgresRestore {
         )
         let dump = try await SavedFile(restore.snapshot.folder, of: .id(restore.snapshot.id), in: context)
         // The rows, their indexes, and the log that the load writes.
-        try context.requireRoom(dump.size * 3, in: member.installation.home)
+        let room = dump.size * 3
+        try context.requireRoom(room, in: member.installation.home)
         guard let moment = restore.until else { return try await loader.create(restore.into, from: dump.read) }
-        try await loader.create(restore.into) { sink in try await self.dump(at: moment, into: sink) }
+        try await loader.create(restore.into) { sink in try await self.dump(at: moment, leaving: room, into: sink) }
     }
 
     /// Tries the two newest base backups, because the newest may have ended after the moment.
-    private func dump(at moment: Date, into sink: PostgresLoader.Sink) async throws {
+    ///
+    /// - Parameter room: the bytes that the new database needs beside the temporary server.
+    private func dump(at moment: Date, leaving room: Int, into sink: PostgresLoader.Sink) async throws {
         try await commit(after: moment)
         let all = try await context.repository.snapshots(of: BackupItem(.postgresBase))
         var causes: [String] = []
         for base in all.filter({ $0.time < moment }).prefix(2) {
-            do { return try await dump(from: base, at: moment, into: sink) } catch let error
+            do { return try await dump(from: base, at: moment, leaving: room, into: sink) } catch let error
                 as TemporaryPostgres.DidNotStart
             {
                 causes.append(error.log)
@@ -51,15 +54,25 @@ struct PostgresRestore {
     /// The replay stops at the first commit after the moment, and fails if the log ends before one.
     private func commit(after moment: Date) async throws {
         try await TaskClock.sleep(for: .seconds(max(0, min(10, moment.timeIntervalSince(TaskClock.date)))))
-        try await member.primary.query("SELECT pg_logical_emit_message(true, 'trivet', '');")
+        try await member.primary.commitNothing()
     }
 
-    private func dump(from snapshot: Restic.Snapshot, at moment: Date, into sink: PostgresLoader.Sink) async throws {
+    private func dump(
+        from snapshot: Restic.Snapshot,
+        at moment: Date,
+        leaving room: Int,
+        into sink: PostgresLoader.Sink
+    ) async throws {
         let base = try await SavedFile(snapshot.folder, of: .id(snapshot.id), in: context)
-        try await TemporaryPostgres.with(room: base.size * 2, like: member, in: context) { temporary in
+        try await TemporaryPostgres.with(room: base.size * 2 + room, like: member, in: context) { temporary in
             try await temporary.unpack(base.read)
             context.log.progress("replaying the changes since the backup")
             try await temporary.serve(with: recovery(until: moment)) { server in
+                for table in try await server.unloggedTables(of: origin) {
+                    context.log.warn(
+                        "the table \(table) is empty, because it is unlogged; only the dumps have its rows"
+                    )
+                }
                 context.log.progress("copying the database")
                 let command = PostgresStore.dump(of: origin, by: server.login)
                 try JobFailure.check(await Shell.read(from: command, onError: context.log.say, onBytes: sink))

@@ -77,7 +77,9 @@ package struct PostgresStore: ReplaceableStore {
         try await TemporaryPostgres.with(room: dump.size * 3, like: member, in: context) { temporary in
             try await temporary.createEmpty()
             try await temporary.serve { server in
-                try await server.query("CREATE ROLE \(setup.owner) LOGIN;")
+                // Policies of row security name the users, and would hide rows from the count.
+                let users = member.cluster.users.map { "CREATE ROLE \(Quote.postgresName($0));" }
+                try await server.query((users + ["CREATE ROLE \(setup.owner) LOGIN BYPASSRLS;"]).joined())
                 let loader = PostgresLoader(client: server, setup: setup, host: member.host, log: context.log)
                 try await loader.create("proof", from: dump.read)
                 try context.log.confirm(rows: await server.rowCount(of: "proof", as: setup.owner), previous: rows)
@@ -85,8 +87,11 @@ package struct PostgresStore: ReplaceableStore {
         }
     }
 
+    /// The replay starts at a base backup, so a member's log must reach back to that too.
     package func canReachLaterMoments(from backup: Date, on hosts: [HostBackups]) -> Bool {
-        hosts.contains { ($0.postgresChanges ?? .distantFuture) <= backup }
+        let estate = EstateBackups(hosts: hosts)
+        guard let base = estate.saved(BackupItem(.postgresBase)), let log = estate.postgresChanges else { return false }
+        return log <= min(base, backup)
     }
 
     package func check(_ restore: BackupRestore) throws {
@@ -108,9 +113,9 @@ package struct PostgresStore: ReplaceableStore {
         )
     }
 
-    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: [HostBackups]) -> Bool {
         guard host.postgresChanges != nil else { return false }
-        return restore.until == nil || canReachLaterMoments(from: restore.snapshot.time, on: [host])
+        return restore.until == nil || host.postgresChanges == EstateBackups(hosts: hosts).postgresChanges
     }
 
     package func restore(_ restore: BackupRestore, in context: JobContext) async throws {

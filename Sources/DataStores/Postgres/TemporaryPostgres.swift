@@ -27,7 +27,9 @@ struct TemporaryPostgres: Sendable {
         var installation = member.installation
         installation.sockets = context.places.scratch
         try await context.withDirectory(installation.sockets) {
-            try context.requireRoom(bytes, in: installation.sockets)
+            // On a disk that is 90% full, archive.sh deletes the log that restores need.
+            let reserve = try FileSystem.facts(installation.sockets).size / 10
+            try context.requireRoom(bytes + reserve, in: installation.sockets)
             try await context.run(
                 Command("chown", ["\(installation.user):\(installation.group)", installation.sockets])
             )

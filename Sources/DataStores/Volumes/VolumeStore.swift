@@ -67,8 +67,8 @@ package struct VolumeStore: ReplaceableStore {
 
     /// Whether the host can restore the volume. A local volume must be restored on the host that it came from, or on
     /// any host if that one no longer exists.
-    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
-        restore.item.host.map { $0 == host.host || !hosts.contains($0) } ?? true
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: [HostBackups]) -> Bool {
+        restore.item.host.map { $0 == host.host || !hosts.map(\.host).contains($0) } ?? true
     }
 
     package func restore(_ restore: BackupRestore, in context: JobContext) async throws {

@@ -16,11 +16,16 @@ package struct PostgresLoadFilter {
 
     /// The function with which the owner may create the extensions that need a superuser.
     package static let extensionFunction = "trivet_load.add_extension"
-    private static let adaptedStarts = [
-        "ALTER ", "COMMENT ON ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ", "DROP ",
-        "GRANT ",
-        "REVOKE ", "SELECT pg_catalog.set_config(", "SET ", "UPDATE pg_catalog.pg_database ",
-    ]
+    /// The statements about replication and event triggers, most of which need a superuser.
+    private static let dispensableStarts = ["CREATE ", "ALTER ", "COMMENT ON "].flatMap { verb in
+        ["EVENT TRIGGER ", "PUBLICATION ", "SUBSCRIPTION "].map { verb + $0 }
+    }
+    private static let adaptedStarts =
+        dispensableStarts + [
+            "ALTER ", "COMMENT ON ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ", "DROP ",
+            "GRANT ",
+            "REVOKE ", "SELECT pg_catalog.set_config(", "SET ", "UPDATE pg_catalog.pg_database ",
+        ]
     private static let serverStarts = [
         "ALTER ROLE ", "COMMENT ON DATABASE ", "COMMENT ON ROLE ", "CREATE DATABASE ", "CREATE ROLE ", "DROP DATABASE ",
         "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET transaction_timeout ",
@@ -38,6 +43,8 @@ package struct PostgresLoadFilter {
     private var hasStatement = false
     /// The argument of the latest `\connect`.
     private var connection = ""
+    /// The start of the statements with the settings that the old owner has in the database.
+    private var ownerSettingStart: String?
     /// The databases in which the dump creates something.
     private var filled: Set<String> = []
 
@@ -108,15 +115,27 @@ package struct PostgresLoadFilter {
     private mutating func adapt(_ bytes: [UInt8]) {
         let trimmed = bytes.reversed().drop { $0 <= UInt8(ascii: " ") }.reversed()
         let statement = Self.text(of: ArraySlice(trimmed))
+        if statement.hasBytePrefix("ALTER DATABASE "), Self.changesOwner(statement) {
+            ownerSettingStart = statement.bytes(after: " OWNER TO ").map { "ALTER ROLE \($0.dropLast()) IN DATABASE " }
+        }
         output += (adapted(statement) + "\n").unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
     }
 
     private func adapted(_ statement: String) -> String {
         let starts = { (prefixes: [String]) in prefixes.contains(where: statement.hasBytePrefix) }
+        if let ownerSettingStart, starts([ownerSettingStart]) {
+            return Self.setting(in: statement, of: "ROLE SESSION_USER IN DATABASE")
+        }
         if starts(Self.serverStarts) || Self.changesOwner(statement) { return "" }
+        if starts(Self.dispensableStarts) {
+            return Self.attempt(
+                Self.literal(statement),
+                otherwise: "RAISE WARNING 'a statement was left out: %', SQLERRM"
+            )
+        }
         // `pg_dump --clean` first drops what the new database does not have.
         if filled.isEmpty, starts(["DROP "]) || (starts(["ALTER "]) && statement.containsBytes(" DROP ")) { return "" }
-        if starts(["ALTER DATABASE "]) { return Self.databaseSetting(statement) }
+        if starts(["ALTER DATABASE "]) { return Self.setting(in: statement, of: "DATABASE") }
         if starts(Self.privilegeStarts) {
             let isAboutDatabase = starts(["GRANT ", "REVOKE "]) && statement.containsBytes(" ON DATABASE ")
             let isMembership = starts(["GRANT "]) && !statement.containsBytes(" ON ")
@@ -141,10 +160,10 @@ package struct PostgresLoadFilter {
     }
 
     /// Keeps a setting of the database under its new name, and drops its other properties.
-    private static func databaseSetting(_ statement: String) -> String {
+    private static func setting(in statement: String, of subject: String) -> String {
         guard let setting = statement.bytes(after: " SET ") else { return "" }
         let rewritten =
-            "pg_catalog.format('ALTER DATABASE %I SET ', pg_catalog.current_database()) || \(literal(setting))"
+            "pg_catalog.format('ALTER \(subject) %I SET ', pg_catalog.current_database()) || \(literal(setting))"
         return attempt(rewritten, otherwise: "RAISE WARNING 'a setting of the database was left out: %', SQLERRM")
     }
 

@@ -27,7 +27,7 @@ package struct Restorer: Sendable {
     ///   - hosts: the hosts that are available for restores.
     ///   - first: the estate's first host, which restores the registry and the certificates.
     package func run(_ restores: [BackupRestore], on hosts: [HostBackups], first: String?) async throws {
-        let queue = RestoreQueue(restores, hosts: Set(hosts.map(\.host)))
+        let queue = RestoreQueue(restores, hosts: hosts)
         let failures = await withTaskGroup(of: [Failure].self) { group in
             for host in hosts {
                 group.addTask {
@@ -96,9 +96,9 @@ package struct Restorer: Sendable {
 /// The restores that no host has started yet.
 private final class RestoreQueue: Sendable {
     private let all: Mutex<[BackupRestore]>
-    private let hosts: Set<String>
+    private let hosts: [HostBackups]
 
-    init(_ all: [BackupRestore], hosts: Set<String>) {
+    init(_ all: [BackupRestore], hosts: [HostBackups]) {
         self.all = Mutex(all)
         self.hosts = hosts
     }

@@ -51,7 +51,7 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     package var isComplete: Bool { isInstalled && !needsReboot }
     /// Whether installing the packages restarts Docker or the database under the running containers.
     package var disturbsServices: Bool {
-        let engines = ["docker.io", "containerd", "mariadb-server", "galera-4"] + EtcdSystem.held + PostgresSystem.held
+        let engines = ["docker.io", "containerd", "mariadb-server", "galera-4"] + PostgresSystem.servers
         return problem != nil || packages.contains { engines.contains($0.name) }
     }
 }

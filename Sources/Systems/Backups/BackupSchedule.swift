@@ -61,6 +61,8 @@ package struct BackupSchedule: Sendable {
         // Wait before repeating a backup that succeeded but is not listed in the repository, so that it does not run in
         // a loop.
         if let tried, (saved ?? .distantPast) < tried, now.timeIntervalSince(tried) < Self.retryDelay { return false }
+        // No log leads on from the base backup of a cluster that was lost.
+        if item.kind == .postgresBase, let saved, saved < estate.postgresChanges ?? .distantPast { return true }
         return saved.map { $0 < slot(item, now: now) } ?? true
     }
 

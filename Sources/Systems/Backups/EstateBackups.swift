@@ -99,6 +99,9 @@ package struct EstateBackups: Sendable, Equatable, Codable {
     package var records: [BackupRecord] { hosts.flatMap(\.records) }
     package var listing: HostBackups.RepositoryListing? { hosts.compactMap(\.listing).max { $0.at < $1.at } }
 
+    /// The time from which on some member of PostgreSQL has its whole log.
+    package var postgresChanges: Date? { hosts.compactMap(\.postgresChanges).min() }
+
     /// All items that at least one host can back up.
     package var items: [BackupItem] { Set(hosts.flatMap(\.offers)).sorted() }
 

@@ -9,24 +9,28 @@ struct EtcdFormation {
     /// The members whose hosts have responded.
     private var present: [PostgresCluster.Member] { goal.cluster.members.filter { seen.hosts[$0.host] != nil } }
 
+    /// The hosts that have PostgreSQL's data.
+    private var holders: [String] { seen.hosts.filter { $0.value.dataVersion != nil }.keys.sorted() }
+
     func decision() -> Decision<PostgresAction> {
         guard seen.hosts.values.contains(where: \.hasEtcdData) else { return founding() }
         guard Set(seen.hosts.values.compactMap(\.etcd?.cluster)).count <= 1 else {
             let next = "stop the wrong one with `systemctl stop etcd patroni`, and move \(EtcdSystem.data) away there"
             return Decision(failure: Failure(.refused, "the hosts run two different clusters of etcd", next: next))
         }
+        if let obstacle = PostgresDepartures(goal: goal, seen: seen).obstacle(departing: departingVoters) {
+            return Decision(blockedBy: obstacle)
+        }
         guard let entries = seen.etcdMembers else { return withoutQuorum() }
-        let departed = entries.filter { entry in !goal.cluster.members.contains { self.entry(of: $0) == entry } }
-        let voters = entries.filter { $0.isLearner != true }
-        guard voters.count(where: departed.contains) * 2 < voters.count else { return refusal(toLeave: departed) }
-        let removals: [PostgresAction] = departed.map { .expel(id: $0.id, name: $0.name ?? $0.id) }
+        if holders.isEmpty, present == goal.cluster.members { return withoutData() }
+        if let renamed { return Decision([.found(renamed)]) }
+        let removals: [PostgresAction] = entries.filter(isDeparting).map { .expel(id: $0.id, name: $0.name ?? $0.id) }
         return Decision(removals + present.flatMap(repairs) + present.flatMap(admission) + restarts)
     }
 
     /// A new cluster needs a response from every host, because a silent one may have the real data.
     private func founding() -> Decision<PostgresAction> {
         let silent = goal.estate.hosts.map(\.name).filter { seen.hosts[$0] == nil }
-        let holders = seen.hosts.filter { $0.value.dataVersion != nil }.keys.sorted()
         guard silent.isEmpty else {
             let what = "PostgreSQL was not set up, because \(silent.joined(separator: ", ")) may have its data"
             return Decision(
@@ -41,7 +45,17 @@ struct EtcdFormation {
             let next = "keep \(PostgresNames.data) on the member that was the primary, and rename it on the other hosts"
             return Decision(failure: Failure(.refused, what, next: next))
         }
-        return Decision([.found(founder)] + goal.cluster.hosts.filter { $0 != founder }.map(PostgresAction.join))
+        let joins = goal.cluster.hosts.filter { $0 != founder }.map(PostgresAction.join)
+        var decision = Decision([.found(founder)] + joins)
+        let former = Set(seen.hosts.values.flatMap(\.knownMembers)).sorted()
+        guard holders.isEmpty, !former.isEmpty else { return decision }
+        if let obstacle = PostgresDepartures(goal: goal, seen: seen).obstacle(toForgetting: former) {
+            return Decision(blockedBy: obstacle)
+        }
+        decision.warnings = [
+            "No host has PostgreSQL's data, so its databases start empty. `trivet restore --all` fills them from the backups."
+        ]
+        return decision
     }
 
     private func withoutQuorum() -> Decision<PostgresAction> {
@@ -60,16 +74,30 @@ struct EtcdFormation {
         return decision
     }
 
-    private func refusal(toLeave departed: [EtcdClient.Member]) -> Decision<PostgresAction> {
-        let names = departed.compactMap(\.name).sorted().joined(separator: " and ")
-        let failure = Failure(
-            .refused,
-            "PostgreSQL would lose its data or its quorum, because \(names) would no longer be among its members",
-            next: "keep the order of the first hosts and `postgres.members`. With three members, replace one at a time"
-        )
-        var decision = Decision<PostgresAction>(failure: failure)
-        decision.obstacles = [failure]
-        return decision
+    private func withoutData() -> Decision<PostgresAction> {
+        let next =
+            "put \(PostgresNames.data) back. Or run `systemctl stop etcd patroni` and move \(EtcdSystem.data) away on "
+            + "every member, and then run `trivet apply` and `trivet restore --all`"
+        return Decision(failure: Failure(.refused, "PostgreSQL's data is gone on all its members", next: next))
+    }
+
+    /// The only member, if Patroni knows it by a former name. It would never be promoted again, so it needs a new etcd.
+    private var renamed: String? {
+        guard seen.etcdMembers?.count == 1, let host = seen.witness, holders == [host], !seen.candidates.isEmpty
+        else { return nil }
+        return seen.candidates.contains(host) ? nil : host
+    }
+
+    private func isDeparting(_ entry: EtcdClient.Member) -> Bool {
+        !goal.cluster.members.contains { self.entry(of: $0) == entry }
+    }
+
+    /// The names of etcd's voters that are no longer members. Without a quorum, only those that respond are known.
+    private var departingVoters: [String] {
+        guard let entries = seen.etcdMembers else {
+            return seen.hosts.filter { $0.value.isEtcdRunning && !goal.cluster.hosts.contains($0.key) }.keys.sorted()
+        }
+        return entries.filter { $0.isLearner != true && isDeparting($0) }.map { $0.name ?? $0.id }.sorted()
     }
 
     /// Finds a host's entry in etcd. Its ID outlasts a change of its address.
@@ -102,5 +130,12 @@ struct EtcdFormation {
         let entry = entry(of: member)
         let isVoter = entry?.name != nil && entry?.isLearner != true && seen.hosts[member.host]?.hasEtcdData == true
         return isVoter ? [] : [.join(member.host)]
+    }
+}
+
+extension Decision {
+    fileprivate init(blockedBy obstacle: Failure) {
+        self.init(failure: obstacle)
+        obstacles = [obstacle]
     }
 }

@@ -9,6 +9,8 @@ package struct ObservedPostgres: Sendable {
         var dataVersion: Int?
         /// The major version of the programs that Patroni would start.
         var programsVersion: Int?
+        /// The members that the last apply has named.
+        var knownMembers: [String] = []
         var hasEtcdData = false
         var isEtcdRunning = false
         /// Whether etcd's settings have changed since it started.
@@ -27,6 +29,8 @@ package struct ObservedPostgres: Sendable {
     var witness: String?
     /// The settings that all Patronis share.
     var settings: String?
+    /// The hosts that Patroni would accept as the primary.
+    var candidates: [String] = []
     /// The primary's databases and roles, or nil if there is no primary.
     var contents: PostgresContents?
 
@@ -46,7 +50,7 @@ extension ObservedPostgres {
             let etcd = EtcdClient { try await access.run($0, on: host) }
             async let members = etcd.members()
             guard let keys = try? await etcd.keys(), let members = try? await members else { continue }
-            (witness, etcdMembers, settings) = (host, members, keys.settings)
+            (witness, etcdMembers, settings, candidates) = (host, members, keys.settings, keys.candidates)
         }
         contents = await found
     }
@@ -72,6 +76,9 @@ extension ObservedPostgres.Host {
         }
         dataVersion = number("data")
         programsVersion = number("programs")
+        knownMembers =
+            result.lines.lazy.compactMap { $0.bytes(after: "cluster ") }.first.flatMap(PostgresCluster.init)?.hosts
+            ?? []
         hasEtcdData = result.lines.contains("etcd-data")
         isEtcdRunning = result.lines.contains("etcd-running")
         isEtcdStale = result.lines.contains("etcd-stale")

@@ -65,6 +65,13 @@ package struct PostgresClient: Sendable {
         try await value(of: PostgresStatements.tables, in: database)
     }
 
+    package func unloggedTables(of database: String) async throws -> [String] {
+        try await query(PostgresStatements.unloggedTables, in: database)
+    }
+
+    /// Writes a commit to the log that changes no table.
+    package func commitNothing() async throws { try await query(PostgresStatements.emptyCommit) }
+
     /// Whether a database has nothing but extensions.
     package func isEmpty(_ database: String) async throws -> Bool {
         try await value(of: PostgresStatements.isEmpty, in: database)
@@ -75,7 +82,8 @@ package struct PostgresClient: Sendable {
         var names: [String] = []
         for database in try await contents().databases where database.allowsConnections {
             guard !database.name.hasPrefix(PostgresNames.loadingPrefix) else { continue }
-            if try await !isEmpty(database.name) { names.append(database.name) }
+            // A database that cannot be read is listed, so that its own backup fails instead of the whole list.
+            if (try? await isEmpty(database.name)) != true { names.append(database.name) }
         }
         return names
     }

@@ -50,6 +50,7 @@ package struct PostgresCluster: Sendable, Equatable, Codable {
     }
 
     package var hosts: [String] { members.map(\.host) }
+    package var users: [String] { Set(databases.values.flatMap { [$0.owner] + $0.readers + $0.writers }).sorted() }
     package var isReplicated: Bool { members.count > 1 }
 
     package func address(of host: String) -> String? { members.first { $0.host == host }?.address }

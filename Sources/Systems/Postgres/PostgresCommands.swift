@@ -11,6 +11,7 @@ package enum PostgresCommands {
     static let look = call("look", EtcdSystem.startFiles)
     static let restartEtcd = Command("systemctl", ["restart", PostgresNames.etcdUnit])
     package static let activity = call("activity")
+    static let dataSize = call("data_size")
     static let stepDown = call("step_down", timeout: 900)
     package static let setAside = call("set_aside", timeout: 1200)
 
@@ -34,7 +35,7 @@ package enum PostgresCommands {
     private static func call(_ function: String, _ arguments: [String] = [], timeout: Double = 60) -> Command {
         let paths: KeyValuePairs = [
             "home": PostgresNames.home, "state": PostgresNames.state, "etcd_data": EtcdSystem.data,
-            "start_mark": EtcdSystem.startMark,
+            "start_mark": EtcdSystem.startMark, "cluster": PostgresNames.config,
         ]
         return file.call(function, arguments, values: paths, timeout: timeout)
     }

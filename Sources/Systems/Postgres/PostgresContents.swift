@@ -78,7 +78,18 @@ package enum PostgresContentAction: Sendable, Equatable {
             let isCurrent = database?.differences(from: wanted).isEmpty == true
             return (isCurrent ? [] : [.database(name, wanted, present: database)]) + additions
         }
-        return roles + databases
+        return roles + closingOfCopies(in: present, cluster) + databases
+    }
+
+    /// A user who loses access to a database must not keep reading the copies that restores have left.
+    private static func closingOfCopies(in present: PostgresContents, _ cluster: PostgresCluster) -> [Self] {
+        let losers = cluster.databases.flatMap { name, wanted in
+            (present.database(named: name)?.clients ?? []).filter { !(wanted.readers + wanted.writers).contains($0) }
+        }
+        let copies = present.databases.filter {
+            cluster.databases[$0.name] == nil && $0.clients.contains(where: losers.contains)
+        }
+        return copies.map { .database($0.name, PostgresCluster.Database(owner: $0.owner), present: $0) }
     }
 
     var id: String {

@@ -79,18 +79,26 @@ package struct PostgresDriver: Sendable {
     /// Waits until a server is the primary, or a standby for which the primary's commits wait.
     func awaitServer(on host: String) async throws {
         var last: PostgresServer?
+        var mostCopied = 0
         try await wait(for: "PostgreSQL on \(host)", within: .seconds(180)) {
             let server = try? await patroni(on: host).server()
             defer { last = server }
             if server?.isPrimary == true { return .done(()) }
             if server?.isStreaming == true, await isSynchronous(host) { return .done(()) }
-            let isCopying = server?.state == "creating replica"
+            // A copy that fails begins again at once, so only a new record counts as progress.
+            let copied = server?.state == "creating replica" ? await dataSize(on: host) : 0
+            let isCopying = copied > mostCopied
+            mostCopied = max(mostCopied, copied)
             let awaited = server.map { "PostgreSQL on \(host), which is \($0.isStreaming ? "catching up" : $0.words)" }
             return .waiting(
                 awaited ?? "Patroni on \(host) to respond",
                 isMoving: isCopying || server?.position != last?.position
             )
         }
+    }
+
+    private func dataSize(on host: String) async -> Int {
+        (try? await work.hosts.run(PostgresCommands.dataSize, on: host))?.lines.first.flatMap { Int($0) } ?? 0
     }
 
     private func isSynchronous(_ host: String) async -> Bool {

@@ -7,6 +7,8 @@ struct PostgresFormation {
 
     private var present: [String] { goal.cluster.hosts.filter { seen.hosts[$0] != nil } }
 
+    private var isStrict: Bool { goal.cluster.isReplicated && seen.settings.map(PatroniSettings.isStrict) == true }
+
     func decision() -> Decision<PostgresAction> {
         var decision = EtcdFormation(goal: goal, seen: seen).decision()
         decision.obstacles += goal.obstacles(running: seen.hosts.compactMapValues(\.limits))
@@ -23,6 +25,9 @@ struct PostgresFormation {
             let what = "PostgreSQL's databases were not checked, because it has no primary"
             decision.refusals = [Failure(.unreachable, what, next: "trivet db status")]
         }
+        if decision.actions.isEmpty, goal.cluster.isReplicated, !isStrict {
+            decision.waiting = decision.waiting ?? "a standby of PostgreSQL to catch up"
+        }
         if !outdated.isEmpty, restarts.isEmpty {
             decision.warnings.append(
                 "PostgreSQL needs a restart for its new settings, which waits until all its members are ready."
@@ -33,15 +38,16 @@ struct PostgresFormation {
 
     /// Commits wait for a standby only once there is one, so that a cluster of one keeps writing while it grows.
     private func settingsAndStarts(founder: String?) -> [PostgresAction] {
-        let isStrict = goal.cluster.isReplicated && seen.settings.map(PatroniSettings.isStrict) == true
         let isCurrent = seen.settings == goal.settings.shared(isStrict: isStrict)
         let withData = present.filter { $0 == founder || seen.hosts[$0]?.dataVersion != nil }
         let starts = withData.compactMap { start($0, hasData: true) }
         let copies = present.filter { !withData.contains($0) }.compactMap { start($0, hasData: false) }
+        let firstCopy = Array(copies.prefix(seen.synchronousStandbys.isEmpty ? 1 : 0))
         let willHaveStandby = !seen.synchronousStandbys.isEmpty || !copies.isEmpty
         let becomesStrict = goal.cluster.isReplicated && !isStrict && willHaveStandby
-        return (isCurrent ? [] : [.configure(isStrict: isStrict)]) + starts + upgrades + copies
-            + (becomesStrict ? [.configure(isStrict: true)] : [])
+        let settings: [PostgresAction] = isCurrent ? [] : [.configure(isStrict: isStrict)]
+        let strictness: [PostgresAction] = becomesStrict ? [.configure(isStrict: true)] : []
+        return settings + starts + upgrades + firstCopy + strictness + copies.dropFirst(firstCopy.count)
     }
 
     private func start(_ name: String, hasData: Bool) -> PostgresAction? {

@@ -8,6 +8,7 @@ package struct PostgresLogin: Sendable {
     private static let superuserOptions = [
         "search_path=pg_catalog", "role=none", "default_transaction_read_only=off", "synchronous_commit=on",
         "statement_timeout=0", "lock_timeout=0", "idle_session_timeout=0", "client_min_messages=warning",
+        "local_preload_libraries=",
     ]
 
     private let variables: [String]

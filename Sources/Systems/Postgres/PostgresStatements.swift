@@ -6,7 +6,7 @@ enum PostgresStatements {
     static let contents = """
         SELECT jsonb_build_object('extensions', '{}'::jsonb,
           'databases', ARRAY(SELECT jsonb_build_object('name', datname, 'owner', pg_get_userbyid(datdba),
-            'allowsConnections', datallowconn, 'bytes', coalesce(pg_database_size(d.oid), 0),
+            'allowsConnections', datallowconn AND datconnlimit <> -2, 'bytes', coalesce(pg_database_size(d.oid), 0),
             'clients', ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'public' ELSE pg_get_userbyid(grantee) END
               FROM aclexplode(coalesce(datacl, acldefault('d', datdba)))
               WHERE privilege_type = 'CONNECT' AND grantee <> datdba ORDER BY 1),
@@ -36,6 +36,8 @@ enum PostgresStatements {
         """
     /// Prints one number for each table.
     static let rowCounts = "SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) \(ownTables) \\gexec"
+    static let unloggedTables = "SELECT oid::regclass \(ownTables) AND relpersistence = 'u' ORDER BY 1;"
+    static let emptyCommit = "SELECT pg_logical_emit_message(true, 'trivet', '');"
     static let extensions = "SELECT extname FROM pg_extension;"
 
     static func role(_ role: PostgresContents.Role, present: PostgresContents.Role?) -> String {
@@ -70,7 +72,12 @@ enum PostgresStatements {
         statements += wanted.writers.map {
             "ALTER ROLE \(Quote.postgresName($0)) IN DATABASE \(name) SET role = \(Quote.postgresString(wanted.owner));"
         }
-        return (statements + ["ALTER DATABASE \(name) ALLOW_CONNECTIONS true;", "COMMIT;"]).joined(separator: "\n")
+        let eviction = """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+            WHERE datname = \(Quote.postgresString(database)) AND NOT has_database_privilege(usesysid, datid, 'CONNECT');
+            """
+        statements += ["ALTER DATABASE \(name) ALLOW_CONNECTIONS true;", "COMMIT;", eviction]
+        return statements.joined(separator: "\n")
     }
 
     /// Gives a database and everything in it to a new owner. It must run in that database.
@@ -103,8 +110,9 @@ enum PostgresStatements {
         return "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (\(names));"
     }
 
+    /// A restore to an earlier second stops at the next commit. That of the drop comes after the files are deleted.
     static func drop(database: String) -> String {
-        "DROP DATABASE IF EXISTS \(Quote.postgresName(database)) WITH (FORCE);"
+        "\(emptyCommit) DROP DATABASE IF EXISTS \(Quote.postgresName(database)) WITH (FORCE);"
     }
 
     static func drop(role: String, among all: PostgresContents) -> String {

@@ -5,6 +5,8 @@ package import Planning
 package enum PostgresSystem: System {
     package static let name = SystemName("postgres")
     package static let held = ["patroni"] + [15, 17].flatMap(serverPackages)
+    /// The packages whose upgrade restarts a member.
+    package static let servers = held.filter { !$0.hasPrefix("postgresql-client-") } + EtcdSystem.held
 
     private static let units = "/etc/systemd/system"
     private static let reloadUnit = "trivet-postgres-reload.service"

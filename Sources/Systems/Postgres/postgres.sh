@@ -11,6 +11,7 @@ stamp() { date -u +%Y%m%dT%H%M%SZ; }
 look() {
     [ ! -e "$data/PG_VERSION" ] || echo "data $(head -c 8 "$data/PG_VERSION" | tr -dc 0-9)"
     [ ! -e "$state/bin/postgres" ] || echo "programs $(readlink "$state/bin" | tr -dc 0-9)"
+    [ ! -e "$cluster" ] || echo "cluster $(tr -d '\n' < "$cluster")"
     [ ! -d "$etcd_data/member" ] || echo 'etcd-data'
     for unit in etcd patroni; do
         ! systemctl -q is-active $unit || echo "$unit-running"
@@ -50,6 +51,7 @@ start_etcd() {
 
 # found VERSION MEMBER: creates the data unless there is some, and starts a cluster of one.
 found() {
+    systemctl stop patroni
     if [ ! -e "$data/PG_VERSION" ]; then
         retire_archive
         create_data "$1" "$data.new"
@@ -73,13 +75,15 @@ step_down() {
 # Prints the programs that copy or repair the data, and the titles of processes that replay the log.
 activity() { pgrep -a -u postgres | cut -d ' ' -f 2- | grep -E 'pg_rewind|pg_basebackup|postgres --single|: startup ' || true; }
 
+data_size() { du -sk "$data" 2> /dev/null | cut -f 1; }
+
 # Keeps the data aside, so that Patroni copies the primary's. It refuses if that was necessary in the last six hours too.
 set_aside() {
     if [ -n "$(find "$home" -maxdepth 1 -name 'aside-data-*' -cmin -360)" ]; then
         echo "its data was already set aside in the last six hours" >&2
         exit 1
     fi
-    if [ "$(du -sk "$data" | cut -f 1)" -ge "$(($(df -k --output=avail "$home" | tail -n 1) * 4 / 5))" ]; then
+    if [ "$(data_size)" -ge "$(($(df -k --output=avail "$home" | tail -n 1) * 4 / 5))" ]; then
         echo "the disk has no room for a new copy next to $data" >&2
         exit 1
     fi
@@ -96,7 +100,7 @@ set_aside() {
 convert() {
     copy=$home/aside-version-$1
     [ "$(cat "$copy/PG_VERSION" 2> /dev/null)" != "$1" ] || as_postgres mv -T "$copy" "$copy-$(stamp)"
-    if [ "$(du -sk "$data" | cut -f 1)" -ge "$(($(df -k --output=avail "$home" | tail -n 1) * 4 / 5))" ]; then
+    if [ "$(data_size)" -ge "$(($(df -k --output=avail "$home" | tail -n 1) * 4 / 5))" ]; then
         echo "the disk has no room for a second copy of $data" >&2
         exit 1
     fi
