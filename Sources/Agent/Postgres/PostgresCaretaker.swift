@@ -15,7 +15,7 @@ actor PostgresCaretaker: Service {
 
     private let host: String
     private let config: @Sendable () -> PostgresCluster?
-    private let isDrained: @Sendable () async -> Bool
+    private let drainedAddresses: @Sendable () async -> Set<String>
     private let journal: Journal
     private let logger: Logger
     private let etcd = EtcdClient { try await Shell.run($0) }
@@ -27,32 +27,33 @@ actor PostgresCaretaker: Service {
     init(
         _ context: AgentContext,
         config: @escaping @Sendable () -> PostgresCluster?,
-        isDrained: @escaping @Sendable () async -> Bool
+        drainedAddresses: @escaping @Sendable () async -> Set<String>
     ) {
         host = context.settings.host
         journal = context.journal
         logger = context.logger
         self.config = config
-        self.isDrained = isDrained
+        self.drainedAddresses = drainedAddresses
     }
 
     func run() async throws { await cancelWhenGracefulShutdown { await self.watch() } }
 
     private func watch() async {
-        var last: Timestamped<Bool>?
+        var last: Timestamped<[String]>?
         while (try? await SharedTimer.wait()) != nil {
             guard let cluster = config() else {
                 report.put(nil)
                 continue
             }
-            let isDrained = await self.isDrained()
-            if let last, last.value == isDrained, last.age < Self.interval { continue }
-            last = Timestamped(value: isDrained)
-            await tend(cluster, isDrained: isDrained)
+            let addresses = await drainedAddresses()
+            let drained = cluster.members.filter { addresses.contains($0.address) }.map(\.host)
+            if let last, last.value == drained, last.age < Self.interval { continue }
+            last = Timestamped(value: drained)
+            await tend(cluster, drained: drained)
         }
     }
 
-    private func tend(_ cluster: PostgresCluster, isDrained: Bool) async {
+    private func tend(_ cluster: PostgresCluster, drained: [String]) async {
         if cluster.hosts.contains(host), figures.map({ $0.age > .seconds(55) }) ?? true {
             let client = PostgresClient(PostgresLogin()) { try await Shell.run($0) }
             figures = Timestamped(value: try? await client.value(of: PostgresFigures.query, within: 10))
@@ -60,7 +61,8 @@ actor PostgresCaretaker: Service {
         let before = report.value?.server
         let server = await refresh()?.server
         guard cluster.isReplicated, cluster.hosts.contains(host) else { return }
-        if server?.isPrimary == true, isDrained {
+        let hasBetterHost = server?.synchronousStandbys.contains { !drained.contains($0) } == true
+        if server?.isPrimary == true, drained.contains(host), hasBetterHost {
             await logger.attempt("moving PostgreSQL's primary away from a drained host") { try await leave() }
         }
         if server?.isStreaming == true, before?.isStreaming == true {

@@ -21,7 +21,7 @@ struct PostgresPart: AgentPart, StatusContributor {
         host = context.settings.host
         caretaker = PostgresCaretaker(context, config: config) {
             let nodes = await context.table.lastReading()?.nodes ?? []
-            return nodes.contains { $0.address == context.settings.address && $0.availability == .drain }
+            return Set(nodes.filter { $0.availability == .drain }.map(\.address))
         }
         elections = PostgresElectionRunner(
             host: host,

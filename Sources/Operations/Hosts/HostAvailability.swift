@@ -1,5 +1,6 @@
 import Estate
 import Planning
+import Systems
 import Workspace
 
 /// Drains a host, or makes it active again.
@@ -17,6 +18,10 @@ package struct HostAvailability: Workflow {
             let drainer = try await HostDrainer.find(name, among: sessions.reconnecting)
             try await permit(drainer, force: force)
             let left = try await drainer.drain(timeout: .seconds(timeout)) { line in say("\(name)  \(line)") }
+            if try workspace.estate().postgres != nil {
+                // If this fails, the host's agent moves the primary once it can.
+                _ = try? await sessions.ask(PostgresAPI.leave, of: [name], within: 120)
+            }
             if !left.isEmpty {
                 say("These containers are not managed by Swarm and keep running: \(left.joined(separator: ", "))")
             }
