@@ -10,6 +10,8 @@ final class PrimaryTracker {
     private static let usualPause = TimeAmount.seconds(1)
     /// The pause between checks while there is no primary, or while it is slow to respond.
     private static let urgentPause = TimeAmount.milliseconds(50)
+    /// The time without a primary after which sessions are given up. TCP would let them wait for a quarter of an hour.
+    private static let patience = TimeAmount.seconds(20)
 
     private(set) var dialer: PostgresDialer
     /// Called when the primary is no longer the server to which the sessions are connected.
@@ -17,12 +19,13 @@ final class PrimaryTracker {
     private let logger: Logger
     private var watches: [String: MemberRoleWatch] = [:]
     private var choice = PrimaryChoice()
-    /// The latest primary. It is kept while there is none, because its sessions may still work.
+    /// The latest primary. It is kept for a while if there is none, because its sessions may still work.
     private(set) var served: Primary?
     private var nextCheck: Scheduled<Void>?
     private var awaitingPrimary: [ObjectIdentifier: (Primary, _ address: String) -> Void] = [:]
     private var awaitingProof: [() -> Void] = []
     private var isProving = false
+    private var lastSeen = NIODeadline.now()
 
     init(dialer: PostgresDialer, logger: Logger) {
         self.dialer = dialer
@@ -87,6 +90,8 @@ final class PrimaryTracker {
     }
 
     private func check() {
+        if choice.primary != nil { lastSeen = .now() }
+        if served != nil, .now() > lastSeen + Self.patience { serve(nil) }
         let isSettled = primaryConnection?.isBusy == false
         for watch in watches.values { watch.poll(with: dialer) }
         prove()
@@ -98,6 +103,13 @@ final class PrimaryTracker {
         nextCheck = dialer.loop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.check() }
     }
 
+    private func serve(_ primary: Primary?) {
+        served = primary
+        awaitingProof = []
+        isProving = false
+        onReplacement()
+    }
+
     private func note(_ member: String, timeline: Int?) {
         let before = choice.primary
         choice.note(member, timeline: timeline)
@@ -107,10 +119,7 @@ final class PrimaryTracker {
         }
         if primary != served {
             logger.info("new primary", metadata: ["member": "\(primary.member)", "timeline": "\(primary.timeline)"])
-            served = primary
-            awaitingProof = []
-            isProving = false
-            onReplacement()
+            serve(primary)
         }
         let waiting = awaitingPrimary.values
         awaitingPrimary = [:]
