@@ -124,7 +124,7 @@ struct WatchTests {
         let stack = try #require(result.stacks.first)
         #expect(stack.services.map(\.image) == [StackSpec.grafanaImage])
         #expect(stack.services.map(\.name) == ["server"])
-        #expect(stack.attachments.count == 2 + Dashboards.all.count)
+        #expect(stack.attachments.count == 2 + Dashboards.common.count)
         let contents = stack.attachments.map { $0.content.reveal() }
         #expect(stack.text.shown.contains("10.77.255.1:80"))
         #expect(!stack.text.reveal().contains("$"))

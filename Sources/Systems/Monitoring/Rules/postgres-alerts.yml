@@ -9,7 +9,7 @@ groups:
       summary: "PostgreSQL accepts no writes"
       next: "trivet db status"
   - alert: PostgresMemberMissing
-    expr: trivet_postgres_member_ready == 0
+    expr: trivet_postgres_member_ready == 0 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 15m
     labels: { severity: warning, follows: host }
     annotations:
