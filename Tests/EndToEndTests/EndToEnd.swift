@@ -47,6 +47,7 @@ enum EndToEnd {
     /// Removes the shared labs. Suites that need several hosts of their own come after it, so that they have the CPU.
     @Suite struct Leaving {}
     @Suite struct DatabaseFailures {}
+    @Suite struct Postgres {}
     @Suite struct Workers {}
     @Suite struct Servers {}
     @Suite struct Growing {}

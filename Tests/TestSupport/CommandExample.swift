@@ -166,6 +166,17 @@ package struct CommandExample: Sendable {
             lines: ["db recover HOST --yes"]
         ),
         Self(
+            test: "a member becomes the primary by order if the only one with all commits is lost",
+            lines: ["db recover HOST --postgres --yes"]
+        ),
+        Self(
+            test: "a password changes, members restart, and a removed database is dropped",
+            lines: [
+                "db restart --all --postgres", "db top --all --once --postgres", "db shell --root --postgres",
+                "db drop --postgres --user NAME --confirm NAME",
+            ]
+        ),
+        Self(
             test: "packages are upgraded one host at a time, and the writer is switched first",
             lines: ["host upgrade --all --yes --force --timeout SECONDS"]
         ),
