@@ -118,8 +118,8 @@ extension EndToEnd.Postgres {
         let estate = try await PostgresEstate()
         let lab = estate.lab
         let damaged = try await estate.roles().standbys[0]
-        let damage =
-            "systemctl stop patroni && rm /var/lib/trivet-postgres/data/pg_wal/0* && rm -r /var/lib/trivet-postgres/data/pg_xact"
+        // An interrupted rewind can leave this file half written.
+        let damage = "systemctl stop patroni && echo half > /var/lib/trivet-postgres/data/backup_label"
         try await lab.on(damaged, "\(damage) && systemctl start patroni").expect(0)
         try await eventually("it is repaired", within: .seconds(300), every: .seconds(5)) {
             try await lab.trivet("events").output.contains("PostgreSQL repaired")

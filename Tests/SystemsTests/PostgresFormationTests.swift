@@ -242,7 +242,8 @@ import Testing
             isStuck(at: 1000, replay + "04", hasPrimary: false),
             isStuck(at: 1200, replay + "04"), isStuck(at: 1210, replay + "05"), isStuck(at: 1300, replay + "04"),
         ]
+        let whileSilent = judge.isStuck(nil, activity: [], hasPrimary: false, now: .seconds(1329))
         let late = isStuck(at: 1330, replay + "05")
-        #expect(!early.contains(true) && late)
+        #expect(!early.contains(true) && !whileSilent && late)
     }
 }

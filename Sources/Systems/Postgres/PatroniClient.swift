@@ -26,7 +26,11 @@ package struct PostgresServer: Sendable, Equatable, Codable {
 
     package var words: String {
         if isReady { return isPrimary ? "primary" : "standby" }
-        return ["running": "not following a primary", "creating replica": "copying the primary's data"][state] ?? state
+        let phrases = [
+            "running": "not following a primary", "creating replica": "copying the primary's data",
+            "start failed": "failing to start",
+        ]
+        return phrases[state] ?? state
     }
 }
 

@@ -19,8 +19,10 @@ package struct StuckMember: Sendable {
     package mutating func isStuck(_ server: PostgresServer?, activity: [String], hasPrimary: Bool, now: Duration)
         -> Bool
     {
+        // A busy Patroni misses a probe now and then, which says nothing about its progress.
+        guard let server else { return false }
         let isRepairing = activity.contains { !$0.contains(": startup ") }
-        guard let server, !server.isReady, server.state != "creating replica", hasPrimary, !isRepairing else {
+        guard !server.isReady, server.state != "creating replica", hasPrimary, !isRepairing else {
             self = StuckMember()
             return false
         }
