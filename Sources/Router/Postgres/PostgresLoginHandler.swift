@@ -23,6 +23,8 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
     }
 
     private static let mostUnreadBytes = 1 << 17
+    /// The first byte of a TLS handshake. No startup packet is long enough to begin with it.
+    private static let handshakeStart: UInt8 = 0x16
 
     private let router: PostgresRouter
     private let channel: any Channel
@@ -56,6 +58,8 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
     private func advance() throws(PostgresRefusal) -> Bool {
         switch stage {
         case .waiting: return false
+        case .startup where !hasTLS && input.readableBytesView.first == Self.handshakeStart:
+            try startDirectTLS()
         case .startup:
             guard let packet = try StartupPacket.read(from: &input) else { return false }
             try handle(packet)
@@ -105,8 +109,20 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
     private func startTLS() throws(PostgresRefusal) {
         // Bytes that follow the request were not encrypted, so anybody on the way could have added them.
         guard !hasTLS, input.readableBytes == 0 else { throw .malformed }
-        hasTLS = true
         channel.writeAndFlush(ByteBuffer(string: "S"), promise: nil)
+        try addTLSHandler()
+    }
+
+    /// Serves a client with `sslnegotiation=direct`, which begins its handshake without asking.
+    private func startDirectTLS() throws(PostgresRefusal) {
+        let hello = input
+        input = ByteBuffer()
+        try addTLSHandler()
+        channel.pipeline.fireChannelRead(hello)
+    }
+
+    private func addTLSHandler() throws(PostgresRefusal) {
+        hasTLS = true
         let handler = NIOSSLServerHandler(context: router.clientTLS)
         do { try channel.pipeline.syncOperations.addHandler(handler, position: .first) } catch { throw .malformed }
     }

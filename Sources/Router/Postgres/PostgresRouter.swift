@@ -84,6 +84,7 @@ final class PostgresRouter {
         var configuration = TLSConfiguration.makeServerConfiguration(certificateChain: chain, privateKey: key)
         configuration.minimumTLSVersion = .tlsv12
         configuration.shutdownTimeout = .milliseconds(200)
+        configuration.applicationProtocols = ["postgresql"]
         return try NIOSSLContext(configuration: configuration)
     }
 
