@@ -179,6 +179,13 @@ import Testing
         #expect(decide(try Self.goal("members: 1, "), seen).actions == [.upgrade("h2", from: 15, to: 17)])
     }
 
+    @Test func `passwords that a client would rewrite are told from those that it sends unchanged`() {
+        for password in ["a\u{A0}b", "e\u{301}", "\u{2168}", "a\u{AD}b"] {
+            #expect(password.unicodeScalars.contains(where: PostgresPasswords.isRewritten))
+        }
+        #expect(!"one two a@b:/#%$ §€ Größe Ärger 雨".unicodeScalars.contains(where: PostgresPasswords.isRewritten))
+    }
+
     @Test func `Debian 12 and too little memory stop the plan`() throws {
         let old = decide(try Self.goal(release: "bookworm"), empty).obstacles.map(\.what)
         #expect(

@@ -32,8 +32,30 @@ package struct PostgresPasswords: Sendable {
         (design.estate.postgres?.allUsers ?? []).filter { accepted(of: $0).count > 1 }
     }
 
+    package func obstacles(to plan: Plan) -> [Failure] { unusablePasswords + earlyDeployments(in: plan) }
+
+    private var unusablePasswords: [Failure] {
+        let names = Set((design.estate.postgres?.allUsers ?? []).map(\.password.name)).sorted()
+        return names.filter { design.passwords[$0]?.reveal().unicodeScalars.contains(where: Self.isRewritten) == true }
+            .map {
+                Failure(
+                    .invalid,
+                    "the secret \($0) has a character that PostgreSQL's clients change before they log in, such as a no-break space",
+                    next: "choose another password with `trivet secret set \($0)`"
+                )
+            }
+    }
+
+    /// Whether SASLprep may change a character. Some drivers apply it to passwords, and others do not.
+    static func isRewritten(_ scalar: Unicode.Scalar) -> Bool {
+        guard !scalar.isASCII, scalar != "ß" else { return false }
+        let lower = scalar.properties.lowercaseMapping.unicodeScalars
+        return scalar.properties.isWhitespace || scalar.properties.isGraphemeExtend
+            || lower.contains(where: \.properties.changesWhenNFKCCaseFolded)
+    }
+
     /// Returns errors if the plan would give a stack a new password that not every router accepts.
-    package func obstacles(to plan: Plan) -> [Failure] {
+    private func earlyDeployments(in plan: Plan) -> [Failure] {
         changingUsers.compactMap { user in
             let unaware = design.postgresPasswords.filter { host, known in
                 known[user.name]?.contains(accepted(of: user)[0]) == false
