@@ -107,6 +107,12 @@ import Testing
         #expect(Self.upgrading(PackageUpdates(), isHeld: false) == .finish(resuming: true))
     }
 
+    @Test func `an update of PostgreSQL disturbs services only on a member of the estate's`() {
+        let update = "Inst postgresql-17 [17.5] (17.6 Debian:13/stable [amd64])\n"
+        #expect(!PackageUpdates(CommandResult(status: 0, output: update)).disturbsServices)
+        #expect(PackageUpdates(CommandResult(status: 0, output: "Member postgres\n" + update)).disturbsServices)
+    }
+
     @Test func `an upgrade that a loss of power cut off goes on, and reboots at most once for it`() {
         #expect(Self.upgrading(nil, boot: "2") == .look)
         #expect(Self.upgrading(Self.waiting, boot: "2") == .begin(Note(boot: "2", upgrades: true)))

@@ -29,6 +29,8 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     package var since: Date?
     /// When Debian's package lists last changed.
     package var listsAt: Date?
+    /// Whether the host is a member of the estate's PostgreSQL. Other hosts may have a server of the operator's own.
+    package var runsPostgres: Bool?
 
     package init(
         _ packages: [Package] = [],
@@ -51,7 +53,9 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     package var isComplete: Bool { isInstalled && !needsReboot }
     /// Whether installing the packages restarts Docker or the database under the running containers.
     package var disturbsServices: Bool {
-        let engines = ["docker.io", "containerd", "mariadb-server", "galera-4"] + PostgresSystem.servers
+        let engines =
+            ["docker.io", "containerd", "mariadb-server", "galera-4"]
+            + (runsPostgres == true ? PostgresSystem.servers : [])
         return problem != nil || packages.contains { engines.contains($0.name) }
     }
 }
@@ -143,6 +147,7 @@ extension PackageUpdates {
             let words = line.split(separator: " ")
             guard words.count > 1 else { continue }
             switch words[0] {
+            case "Member": runsPostgres = true
             case "Outdated": outdated.append(String(words[1]))
             // APT prints lines like `Inst runc [1.1.15-2] (1.1.15-3 Debian-Security:13/stable-security [amd64])`.
             case "Inst", "Conf":

@@ -24,6 +24,7 @@ look() {
     grep -lsE ' /usr/(bin|sbin|lib)/.* \(deleted\)$' /proc/[0-9]*/maps | while IFS=/ read -r _ _ process _; do
         sed -n 's|^.*:/system.slice/\([^/]*\)\.service.*|Outdated \1|p' "/proc/$process/cgroup" || true
     done | sort -u
+    [ ! -e /var/lib/trivet/postgres/etcd.env ] || echo Member postgres
     upgrade nice -n 19 apt-get -s -o Debug::NoLocking=1
 }
 
