@@ -74,6 +74,9 @@ struct PostgresElectionRunner: Service {
         -> Bool
     {
         election.willPerform(action)
+        // An agent first withdraws any report of its previous run. That fails until etcd has started, and harms nobody.
+        var logger = logger
+        if case .withdraw = action, election.fenced.isEmpty { logger.logLevel = .critical }
         let done: Void? = await logger.attempt("calling PostgreSQL's election") {
             switch action {
             case .fence(let hosts): try await member.fence(Set(hosts.compactMap(cluster.address)))
