@@ -1,6 +1,5 @@
 import Engines
 import Escaping
-import Estate
 import Hosts
 import Planning
 import Systems
@@ -26,9 +25,9 @@ struct PostgresLoader: Sendable {
         for name in [loading, displaced] { try await client.drop(database: name) }
         try await withCleanup {
             try await client.provide(loading, as: setup)
-            try await client.query(extensionHelper, in: loading)
+            try await client.query(PostgresLoadHelpers.creation(for: setup.owner), in: loading)
             try await run(source, in: loading)
-            try await client.query("DROP SCHEMA trivet_load CASCADE;", in: loading)
+            try await client.query(PostgresLoadHelpers.removal, in: loading)
             // Without statistics the first queries are slow, but the data is whole.
             _ = try? await client.query("ANALYZE;", in: loading, as: setup.owner, within: 86_400)
             try await client.addExtensions(setup.extensions, to: loading)
@@ -74,32 +73,14 @@ struct PostgresLoader: Sendable {
             }
             try await input.write(filter.finish())
         }
-        try JobFailure.check(status, words: errors.all.suffix(5).map { String($0.prefix(400)) }.joined(separator: "\n"))
+        try JobFailure.check(status, words: Self.lastError(in: errors.all))
         if let defect = filter.defect { throw JobFailure(defect) }
         for line in errors.all { line.bytes(after: "WARNING:  ").map(log.warn) }
     }
 
-    /// Lets the owner create those of Trivet's extensions that need a superuser, and fill their tables.
-    ///
-    /// An extension's script could call the owner's functions with all rights, so the dump must not have created any.
-    private var extensionHelper: String {
-        let known = PostgresExtension.all.map(Quote.postgresString).joined(separator: ", ")
-        return """
-            CREATE SCHEMA trivet_load;
-            GRANT USAGE ON SCHEMA trivet_load TO \(Quote.postgresName(setup.owner));
-            CREATE FUNCTION \(PostgresLoadFilter.extensionFunction)(wanted text, place text) RETURNS void
-            LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-            DECLARE filled regclass;
-            BEGIN
-              IF wanted NOT IN (\(known)) THEN RAISE 'Trivet cannot install the extension %', wanted; END IF;
-              IF session_user IN (SELECT pg_get_userbyid(proowner) FROM pg_proc UNION SELECT pg_get_userbyid(typowner) FROM pg_type
-                UNION SELECT pg_get_userbyid(oprowner) FROM pg_operator)
-              THEN RAISE 'the extension % must come before the other objects of the dump', wanted; END IF;
-              EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I', wanted, place);
-              FOR filled IN SELECT unnest(extconfig) FROM pg_extension WHERE extname = wanted LOOP
-                EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I', filled, session_user);
-              END LOOP;
-            END $$;
-            """
+    /// Returns psql's last error with the lines that explain it.
+    private static func lastError(in lines: [String]) -> String {
+        let start = lines.lastIndex { $0.containsBytes("ERROR:  ") } ?? max(0, lines.count - 5)
+        return lines[start...].prefix(6).map { String($0.prefix(400)) }.joined(separator: "\n")
     }
 }

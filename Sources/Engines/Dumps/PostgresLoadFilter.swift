@@ -14,22 +14,24 @@ package struct PostgresLoadFilter {
         case rows
     }
 
-    /// The function with which the owner may create the extensions that need a superuser.
-    package static let extensionFunction = "trivet_load.add_extension"
+    /// The schema of the functions `add_extension` and `build`, which the adapted dump calls.
+    package static let helperSchema = "trivet_load"
+    private static let indexStarts = ["CREATE INDEX ", "CREATE UNIQUE INDEX "]
+    private static let refreshStart = "REFRESH MATERIALIZED VIEW "
     /// The statements about replication and event triggers, most of which need a superuser.
     private static let dispensableStarts = ["CREATE ", "ALTER ", "COMMENT ON "].flatMap { verb in
         ["EVENT TRIGGER ", "PUBLICATION ", "SUBSCRIPTION "].map { verb + $0 }
     }
     private static let adaptedStarts =
-        dispensableStarts + [
+        dispensableStarts + indexStarts + [
             "ALTER ", "COMMENT ON ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ", "DROP ",
-            "GRANT ",
-            "REVOKE ", "SELECT pg_catalog.set_config(", "SET ", "UPDATE pg_catalog.pg_database ",
+            "GRANT ", refreshStart, "REVOKE ", "SELECT pg_catalog.set_config(", "SET ",
+            "UPDATE pg_catalog.pg_database ",
         ]
     private static let serverStarts = [
         "ALTER ROLE ", "COMMENT ON DATABASE ", "COMMENT ON ROLE ", "CREATE DATABASE ", "CREATE ROLE ", "DROP DATABASE ",
-        "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET transaction_timeout ",
-        "UPDATE pg_catalog.pg_database ",
+        "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET row_security ",
+        "SET transaction_timeout ", "UPDATE pg_catalog.pg_database ",
     ]
     private static let privilegeStarts = [
         "ALTER DEFAULT PRIVILEGES ", "COMMENT ON EXTENSION ", "COMMENT ON SCHEMA ", "GRANT ", "REVOKE ",
@@ -133,6 +135,7 @@ package struct PostgresLoadFilter {
                 otherwise: "RAISE WARNING 'a statement was left out: %', SQLERRM"
             )
         }
+        if starts(Self.indexStarts + [Self.refreshStart]) { return Self.building(statement) }
         // `pg_dump --clean` first drops what the new database does not have.
         if filled.isEmpty, starts(["DROP "]) || (starts(["ALTER "]) && statement.containsBytes(" DROP ")) { return "" }
         if starts(["ALTER DATABASE "]) { return Self.setting(in: statement, of: "DATABASE") }
@@ -145,13 +148,25 @@ package struct PostgresLoadFilter {
             of: /CREATE EXTENSION IF NOT EXISTS "?([\w-]+)"? WITH SCHEMA "?([^"';]+)"?;/
         ) {
             let arguments = [match.1, match.2].map { Quote.postgresString(String($0)) }.joined(separator: ", ")
-            let asSuperuser = "PERFORM \(Self.extensionFunction)(\(arguments))"
+            let asSuperuser = "PERFORM \(Self.helperSchema).add_extension(\(arguments))"
             return Self.attempt(Self.literal(statement), otherwise: asSuperuser) + PostgresDump.fullSearchPath
         }
         if statement == PostgresDump.emptySearchPath || statement == "CREATE SCHEMA public;" {
             return PostgresDump.fullSearchPath
         }
         return starts(["CREATE SCHEMA "]) ? "\(statement)\n\(PostgresDump.fullSearchPath)" : statement
+    }
+
+    /// A materialized view has only derived rows, so an error in its query must not keep a backup from loading.
+    private static func building(_ statement: String) -> String {
+        guard !statement.containsBytes(" CONCURRENTLY ") else { return statement }
+        let call = "\(helperSchema).build(\(literal(statement)))"
+        guard let view = statement.bytes(after: refreshStart) else { return "SELECT \(call);" }
+        let errors =
+            "syntax_error_or_access_rule_violation OR data_exception OR object_not_in_prerequisite_state OR plpgsql_error"
+        let warning =
+            "RAISE WARNING 'the materialized view % is not filled: %', \(literal(String(view.dropLast()))), SQLERRM"
+        return "DO $trivet_do$ BEGIN PERFORM \(call); EXCEPTION WHEN \(errors) THEN \(warning); END $trivet_do$;"
     }
 
     private static func changesOwner(_ statement: String) -> Bool {

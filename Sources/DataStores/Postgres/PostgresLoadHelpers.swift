@@ -1,0 +1,62 @@
+import Engines
+import Escaping
+import Estate
+
+/// The functions that a dump calls once ``PostgresLoadFilter`` has adapted it. They exist only during the load.
+enum PostgresLoadHelpers {
+    private static let schema = PostgresLoadFilter.helperSchema
+
+    static let removal = "DROP SCHEMA \(schema) CASCADE;"
+
+    /// Returns the statements with which the superuser creates the functions for a database's owner.
+    static func creation(for owner: String) -> String {
+        let access = "CREATE SCHEMA \(schema); GRANT USAGE ON SCHEMA \(schema) TO \(Quote.postgresName(owner));"
+        return [access, addExtension, build].joined(separator: "\n")
+    }
+
+    /// Lets the owner create those of Trivet's extensions that need a superuser, and fill their tables.
+    ///
+    /// An extension's script could call the owner's functions with all rights, so the dump must not have created any.
+    private static var addExtension: String {
+        let known = PostgresExtension.all.map(Quote.postgresString).joined(separator: ", ")
+        return """
+            CREATE FUNCTION \(schema).add_extension(wanted text, place text) RETURNS void
+            LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+            DECLARE filled regclass;
+            BEGIN
+              IF wanted NOT IN (\(known)) THEN RAISE 'Trivet cannot install the extension %', wanted; END IF;
+              IF session_user IN (SELECT pg_get_userbyid(proowner) FROM pg_proc UNION SELECT pg_get_userbyid(typowner) FROM pg_type
+                UNION SELECT pg_get_userbyid(oprowner) FROM pg_operator)
+              THEN RAISE 'the extension % must come before the other objects of the dump', wanted; END IF;
+              EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I', wanted, place);
+              FOR filled IN SELECT unnest(extconfig) FROM pg_extension WHERE extname = wanted LOOP
+                EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I', filled, session_user);
+              END LOOP;
+            END $$;
+            """
+    }
+
+    /// Builds an index or fills a materialized view, with the owner's rights.
+    ///
+    /// Since version 17, PostgreSQL does that without the session's search path. A function that relies on it gets its
+    /// own, as the release notes advise.
+    private static let build = """
+        CREATE FUNCTION \(schema).build(statement text) RETURNS void LANGUAGE plpgsql AS $$
+        DECLARE calls text; culprit regprocedure;
+        BEGIN LOOP
+          BEGIN
+            EXECUTE statement;
+            RETURN;
+          EXCEPTION WHEN undefined_function OR undefined_table OR undefined_object THEN
+            GET STACKED DIAGNOSTICS calls = PG_EXCEPTION_CONTEXT;
+            SELECT oid INTO culprit FROM pg_proc
+              WHERE oid >= 16384 AND pg_get_userbyid(proowner) = current_user AND coalesce(proconfig::text, '') !~ 'search_path='
+              AND strpos(calls, '"' || proname || '"') + strpos(calls, proname || '(') > 0;
+            IF NOT FOUND THEN RAISE; END IF;
+            EXECUTE format('ALTER FUNCTION %s SET search_path = %s', culprit,
+              replace(current_setting('search_path'), ', \(schema)', ''));
+            RAISE WARNING 'the function % now has its own search_path, which an index or a materialized view needs', culprit;
+          END;
+        END LOOP; END $$;
+        """
+}
