@@ -37,7 +37,7 @@ package struct BackupJobProcess: Sendable {
             try await save(item)
         case .prove(let item, let rows):
             try await awaitRepository()
-            try await store(of: item).test(item, rows: rows, in: context)
+            try await test(item, rows: rows)
         case .restore(let request):
             try await awaitRepository()
             try await restore(request)
@@ -57,8 +57,15 @@ package struct BackupJobProcess: Sendable {
         case .users: try await making.run(BackupCommands.saveUsers(estate: estate))
         case .certificates: try await making.run(BackupCommands.saveCertificates(estate: estate))
         case .registry: try await making.run(context.volumeScripts().saveRegistry(estate: estate))
-        case .postgresBase: try await PostgresStore().saveBase(in: context)
+        case .postgresBase: try await PostgresBase(in: context).save()
         default: try await store(of: item).save(item, in: context)
+        }
+    }
+
+    private func test(_ item: BackupItem, rows: Int?) async throws {
+        switch item.kind {
+        case .postgresBase: try await PostgresBase(in: context).test()
+        default: try await store(of: item).test(item, rows: rows, in: context)
         }
     }
 

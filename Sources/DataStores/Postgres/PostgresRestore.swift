@@ -1,10 +1,8 @@
 import EngineTypes
-import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
 import Systems
-import Timeouts
 
 /// Creates a database from its dump, or as it was at any second. For the latter, a temporary server replays the log on
 /// top of a base backup.
@@ -31,63 +29,16 @@ struct PostgresRestore {
         try await loader.create(restore.into) { sink in try await self.dump(at: moment, leaving: room, into: sink) }
     }
 
-    /// Tries the two newest base backups, because the newest may have ended after the moment.
-    ///
     /// - Parameter room: the bytes that the new database needs beside the temporary server.
     private func dump(at moment: Date, leaving room: Int, into sink: PostgresLoader.Sink) async throws {
-        try await commit(after: moment)
-        let all = try await context.repository.snapshots(of: BackupItem(.postgresBase))
-        var causes: [String] = []
-        for base in all.filter({ $0.time < moment }).prefix(2) {
-            do { return try await dump(from: base, at: moment, leaving: room, into: sink) } catch let error
-                as TemporaryPostgres.DidNotStart
-            {
-                causes.append(error.log)
+        try await PostgresBase(in: context).serve(at: moment, leaving: room) { server in
+            for table in try await server.unloggedTables(of: origin) {
+                context.log.warn("the table \(table) is empty, because it is unlogged; only the dumps have its rows")
             }
+            context.log.progress("copying the database")
+            let command = PostgresStore.dump(of: origin, by: server.login)
+            try JobFailure.check(await Shell.read(from: command, onError: context.log.say, onBytes: sink))
         }
-        throw JobFailure(
-            BackupCommands.Status.noChanges,
-            causes.first ?? "there is no base backup from before that time"
-        )
-    }
-
-    /// The replay stops at the first commit after the moment, and fails if the log ends before one.
-    private func commit(after moment: Date) async throws {
-        try await TaskClock.sleep(for: .seconds(max(0, min(10, moment.timeIntervalSince(TaskClock.date)))))
-        try await member.primary.commitNothing()
-    }
-
-    private func dump(
-        from snapshot: Restic.Snapshot,
-        at moment: Date,
-        leaving room: Int,
-        into sink: PostgresLoader.Sink
-    ) async throws {
-        let base = try await SavedFile(snapshot.folder, of: .id(snapshot.id), in: context)
-        try await TemporaryPostgres.with(room: base.size * 2 + room, like: member, in: context) { temporary in
-            try await temporary.unpack(base.read)
-            context.log.progress("replaying the changes since the backup")
-            try await temporary.serve(with: recovery(until: moment)) { server in
-                for table in try await server.unloggedTables(of: origin) {
-                    context.log.warn(
-                        "the table \(table) is empty, because it is unlogged; only the dumps have its rows"
-                    )
-                }
-                context.log.progress("copying the database")
-                let command = PostgresStore.dump(of: origin, by: server.login)
-                try JobFailure.check(await Shell.read(from: command, onError: context.log.say, onBytes: sink))
-            }
-        }
-    }
-
-    /// The newest part of the log is not in the archive yet, so it is read from the running server's directory.
-    private func recovery(until moment: Date) -> [String: String] {
-        let (archive, current) = (Quote.shell(member.archive), Quote.shell("\(member.data)/pg_wal"))
-        let time = moment.ISO8601Format().replacingBytes("T", with: " ").replacingBytes("Z", with: "+00")
-        return [
-            "restore_command": "zstd -dqf \(archive)/%f.zst -o %p 2> /dev/null || cp \(current)/%f %p 2> /dev/null",
-            "recovery_target_time": time, "recovery_target_inclusive": "off", "recovery_target_action": "promote",
-        ]
     }
 }
 

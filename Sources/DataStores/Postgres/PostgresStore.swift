@@ -58,17 +58,6 @@ package struct PostgresStore: ReplaceableStore {
         try await SnapshotMaking(context: context).run(command)
     }
 
-    /// Saves the files of this host's member, with the part of the log that makes them consistent.
-    func saveBase(in context: JobContext) async throws {
-        let options = [
-            "--no-password", "--pgdata=-", "--format=tar", "--wal-method=fetch", "--checkpoint=fast", "--no-manifest",
-        ]
-        let copy = try PostgresMember(of: context).local.login.command("pg_basebackup", options)
-        let item = BackupItem(.postgresBase)
-        let command = BackupCommands.saveOutput(of: copy, as: "\(item).tar", of: item, estate: context.settings.estate)
-        try await SnapshotMaking(context: context).run(command)
-    }
-
     /// Loads the latest dump into a temporary server, in the same way as a restore, and counts its rows.
     package func test(_ item: BackupItem, rows: Int?, in context: JobContext) async throws {
         let member = try PostgresMember(of: context)

@@ -38,7 +38,7 @@ extension BackupClient {
     /// Runs restore tests of the named databases and volumes, or verifies a part of the repository if none is named.
     package func check(_ what: [String]) async throws {
         let backups = try await report()
-        let known = backups.items.filter { $0.kind.isData }
+        let known = backups.items.filter { $0.kind.isTested }
         let items = try await find(what, among: known)
         try await expectBackups(of: items)
         for item in items {

@@ -24,6 +24,9 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
         /// images or certificates.
         package var isData: Bool { ![.estate, .users, .registry, .certificates, .postgresBase].contains(self) }
 
+        /// Whether the item's backups have restore tests.
+        package var isTested: Bool { isData || self == .postgresBase }
+
         /// The word that messages use for one item of this kind.
         package var noun: String { self == .database || self == .postgres ? "database" : rawValue }
     }

@@ -151,7 +151,7 @@ package struct BackupSchedule: Sendable {
     /// repeated after a day, or after an hour if the repository did not respond.
     private func proof(_ estate: EstateBackups, now: Date) -> BackupJob? {
         guard let every = settings.drill.map(Double.init) else { return nil }
-        let items = estate.items.filter { $0.kind.isData && estate.saved($0) != nil }
+        let items = estate.items.filter { $0.kind.isTested && estate.saved($0) != nil }
         let tried = items.map { (item: $0, last: estate.proof(of: $0)) }
         let latest = tried.compactMap(\.last?.began).max() ?? .distantPast
         guard now.timeIntervalSince(latest) > 3600 else { return nil }
