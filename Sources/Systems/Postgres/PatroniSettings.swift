@@ -29,7 +29,8 @@ struct PatroniSettings {
             \(Self.strictKey)\(isStrict),"synchronous_node_count":2,"check_timeline":true,\
             "failsafe_mode":\(spec.members == 1),"primary_start_timeout":0,"maximum_lag_on_failover":1099511627776,\
             "postgresql":{"use_pg_rewind":true,"use_slots":false,"parameters":{"max_connections":\(maxConnections),\
-            "wal_keep_size":"512MB","wal_retrieve_retry_interval":"100ms","wal_sender_timeout":"\(5 * factor)s",\
+            "max_locks_per_transaction":256,"wal_keep_size":"512MB",\
+            "wal_retrieve_retry_interval":"100ms","wal_sender_timeout":"\(5 * factor)s",\
             "wal_receiver_timeout":"\(5 * factor)s","wal_receiver_status_interval":"1s",\
             "max_standby_streaming_delay":"1s","hot_standby_feedback":"on"}}}
             """

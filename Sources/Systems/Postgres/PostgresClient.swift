@@ -56,6 +56,7 @@ package struct PostgresClient: Sendable {
         var contents: PostgresContents = try await value(of: PostgresStatements.contents)
         for name in databases where contents.database(named: name)?.allowsConnections == true {
             contents.extensions[name] = try await query(PostgresStatements.extensions, in: name)
+            contents.outdatedExtensions[name] = try await query(PostgresStatements.outdatedExtensions, in: name)
         }
         return contents
     }
@@ -99,6 +100,8 @@ package struct PostgresClient: Sendable {
         case .role(let role, let present): try await query(PostgresStatements.role(role, present: present))
         case .database(let name, let wanted, _): try await provide(name, as: wanted)
         case .addExtension(let name, let database): try await addExtensions([name], to: database)
+        case .updateExtension(let name, let database):
+            try await query(PostgresStatements.updateExtension(name), in: database, within: 3600)
         }
     }
 

@@ -1,3 +1,4 @@
+import Estate
 package import Planning
 
 /// Runs a command on one host, directly or through SSH.
@@ -27,10 +28,16 @@ package enum PostgresCommands {
     static func startPatroni(version: Int) -> Command { call("start_patroni", ["\(version)"], timeout: 1200) }
 
     static func convert(from old: Int, to new: Int) -> Command {
-        call("convert", ["\(old)", "\(new)"], timeout: 1200).whileProgressing
+        call("convert", ["\(old)", "\(new)", "\(PostgresSpec.serverPort)"], timeout: 1200).whileProgressing
     }
 
-    static func switchVersion(from old: Int, to new: Int) -> Command { call("switch_version", ["\(old)", "\(new)"]) }
+    static func giveUpCopy(from old: Int, to new: Int) -> Command {
+        call("give_up_copy", ["\(old)", "\(new)"], timeout: 1200)
+    }
+
+    static func switchVersion(from old: Int, to new: Int) -> Command {
+        call("switch_version", ["\(old)", "\(new)"], timeout: 1200)
+    }
 
     private static func call(_ function: String, _ arguments: [String] = [], timeout: Double = 60) -> Command {
         let paths: KeyValuePairs = [

@@ -27,6 +27,8 @@ package struct PostgresContents: Sendable, Equatable, Codable {
     package var roles: [Role] = []
     /// The extensions of those databases for which the estate file lists some.
     var extensions: [String: [String]] = [:]
+    /// Those of them that the superuser has created, and that are older than their packages.
+    var outdatedExtensions: [String: [String]] = [:]
 
     package func database(named name: String) -> Database? { databases.first { $0.name == name } }
 
@@ -65,6 +67,7 @@ package enum PostgresContentAction: Sendable, Equatable {
     case role(PostgresContents.Role, present: PostgresContents.Role?)
     case database(String, PostgresCluster.Database, present: PostgresContents.Database?)
     case addExtension(String, database: String)
+    case updateExtension(String, database: String)
 
     static func all(from present: PostgresContents, to spec: PostgresSpec, _ cluster: PostgresCluster) -> [Self] {
         let roles: [Self] = PostgresContents.roles(for: spec).compactMap { wanted in
@@ -75,8 +78,11 @@ package enum PostgresContentAction: Sendable, Equatable {
             let database = present.database(named: name)
             let missing = wanted.extensions.filter { present.extensions[name]?.contains($0) != true }
             let additions: [Self] = missing.map { .addExtension($0, database: name) }
+            let updates: [Self] = present.outdatedExtensions[name, default: []].map {
+                .updateExtension($0, database: name)
+            }
             let isCurrent = database?.differences(from: wanted).isEmpty == true
-            return (isCurrent ? [] : [.database(name, wanted, present: database)]) + additions
+            return (isCurrent ? [] : [.database(name, wanted, present: database)]) + updates + additions
         }
         return roles + closingOfCopies(in: present, cluster) + databases
     }
@@ -96,7 +102,8 @@ package enum PostgresContentAction: Sendable, Equatable {
         switch self {
         case .role(let role, _): "role \(role.name)"
         case .database(let name, _, _): "database \(name)"
-        case .addExtension(let name, let database): "extension \(name) \(database)"
+        case .addExtension(let name, let database), .updateExtension(let name, let database):
+            "extension \(name) \(database)"
         }
     }
 
@@ -108,6 +115,7 @@ package enum PostgresContentAction: Sendable, Equatable {
         case .database(let name, let wanted, let present?):
             Change(.change, "update the PostgreSQL database \(name)", details: present.differences(from: wanted))
         case .addExtension(let name, let database): Change(.create, "add the extension \(name) to \(database)")
+        case .updateExtension(let name, let database): Change(.change, "update the extension \(name) in \(database)")
         }
     }
 }

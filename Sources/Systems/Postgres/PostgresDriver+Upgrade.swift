@@ -9,9 +9,7 @@ extension PostgresDriver {
         let client = PostgresClient(PostgresLogin(), run: runner(on: host))
         try await awaitServer(on: host)
         if goal.estate.backup != nil { try await backUp(client.filledDatabases(), through: host) }
-        await work.report("converting a copy of the data")
-        let failure = "PostgreSQL \(old) could not be upgraded, and keeps running"
-        try await run(PostgresCommands.convert(from: old, to: new), on: host, failure)
+        try await convert(on: host, from: old, to: new)
         try await changeEtcd(through: host) { try await $0.deleteAllKeys() }
         try await configure(isStrict: false, through: host)
         try await run(
@@ -28,6 +26,31 @@ extension PostgresDriver {
         guard goal.estate.backup != nil else { return }
         // The old base backups do not work with the new version.
         try await work.hosts.ask(BackupsAPI.request, [BackupItem(.postgresBase)], of: [host])
+    }
+
+    private func convert(on host: String, from old: Int, to new: Int) async throws {
+        let what = "PostgreSQL \(old) could not be upgraded, and keeps running"
+        let next = "correct that, and apply again: see docs/guides/postgres.md#grow-and-upgrade"
+        await work.report("converting a copy of the data")
+        try await work.hosts.run(PostgresCommands.convert(from: old, to: new), on: host, what, next: next)
+        do { try await adjustCopy(on: host) } catch let failure as Failure {
+            try await run(PostgresCommands.giveUpCopy(from: old, to: new), on: host, "starting Patroni failed")
+            throw Failure(.refused, what, host: host, words: failure.words ?? failure.what, next: next)
+        }
+    }
+
+    /// Does the work that `pg_upgrade` leaves to the operator, before any application uses the copy.
+    private func adjustCopy(on host: String) async throws {
+        var installation = PostgresInstallation()
+        installation.sockets = installation.home
+        let copy = PostgresClient(PostgresLogin(installation), run: runner(on: host))
+        for database in try await copy.contents().databases where database.allowsConnections {
+            await work.report("updating the extensions and collations of \(database.name.visible)")
+            for name in try await copy.query(PostgresStatements.outdatedExtensions, in: database.name) {
+                try await copy.perform(.updateExtension(name, database: database.name))
+            }
+            try await copy.query(PostgresStatements.renewCollations, in: database.name, within: 86_400)
+        }
     }
 
     private func backUp(_ databases: [String], through host: String) async throws {

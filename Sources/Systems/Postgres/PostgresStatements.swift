@@ -1,10 +1,10 @@
 import Escaping
 
 /// The SQL with which the superuser reads and changes databases and roles.
-enum PostgresStatements {
+package enum PostgresStatements {
     /// Returns ``PostgresContents`` as JSON. Names are sorted by their bytes, as in Swift.
     static let contents = """
-        SELECT jsonb_build_object('extensions', '{}'::jsonb,
+        SELECT jsonb_build_object('extensions', '{}'::jsonb, 'outdatedExtensions', '{}'::jsonb,
           'databases', ARRAY(SELECT jsonb_build_object('name', datname, 'owner', pg_get_userbyid(datdba),
             'allowsConnections', datallowconn AND datconnlimit <> -2, 'bytes', coalesce(pg_database_size(d.oid), 0),
             'clients', ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'public' ELSE pg_get_userbyid(grantee) END
@@ -19,7 +19,7 @@ enum PostgresStatements {
         """
 
     /// The tables of the application, without those of PostgreSQL and its extensions.
-    private static let ownTables = """
+    package static let ownTables = """
         FROM pg_class c WHERE relkind IN ('r', 'p') AND relpersistence <> 't'
         AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
         AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
@@ -28,7 +28,7 @@ enum PostgresStatements {
     /// Returns the tables' names as a JSON array, because a name can contain a line break.
     static let tables = "SELECT to_jsonb(ARRAY(SELECT oid::regclass::text \(ownTables) ORDER BY 1));"
     /// Returns `true` if the database has nothing but extensions.
-    static let isEmpty = """
+    package static let isEmpty = """
         SELECT to_jsonb(NOT EXISTS (SELECT FROM pg_largeobject_metadata) AND NOT EXISTS (
           SELECT tableoid, oid FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'S', 'f') AND relpersistence <> 't'
           UNION SELECT tableoid, oid FROM pg_proc WHERE oid >= 16384
@@ -39,13 +39,28 @@ enum PostgresStatements {
     static let unloggedTables = "SELECT oid::regclass \(ownTables) AND relpersistence = 'u' ORDER BY 1;"
     static let emptyCommit = "SELECT pg_logical_emit_message(true, 'trivet', '');"
     static let extensions = "SELECT extname FROM pg_extension;"
+    /// Lists the extensions that only the superuser can update, and whose packages have a newer version.
+    static let outdatedExtensions = """
+        SELECT extname FROM pg_extension JOIN pg_available_extensions ON name = extname
+        WHERE CASE WHEN extowner = 10 AND extversion <> default_version THEN EXISTS (SELECT FROM pg_extension_update_paths(extname)
+          WHERE source = extversion AND target = default_version AND path IS NOT NULL) END ORDER BY pg_extension.oid;
+        """
+    /// Rebuilds the indexes whose order comes from a library, such as ICU, and records that library's version.
+    static let renewCollations = """
+        SELECT format('REINDEX INDEX %s', indexrelid::regclass) FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+        WHERE relkind = 'i' AND EXISTS (SELECT FROM pg_collation WHERE oid = ANY (indcollation) AND collversion <> '') \\gexec
+        SELECT format('ALTER COLLATION %s REFRESH VERSION', oid::regcollation) FROM pg_collation
+        WHERE oid >= 16384 AND collversion <> pg_collation_actual_version(oid) \\gexec
+        """
+    /// Lets applications turn their own triggers and foreign keys off, as some do in their migrations.
+    private static let allowReplicationRole = "GRANT SET ON PARAMETER session_replication_role TO PUBLIC;"
 
     static func role(_ role: PostgresContents.Role, present: PostgresContents.Role?) -> String {
         let name = Quote.postgresName(role.name)
         let surplus = (present?.groups ?? []).filter { !role.groups.contains($0) }
         let missing = role.groups.filter { present?.groups.contains($0) != true }
         let statements: [String] =
-            ["\(present == nil ? "CREATE" : "ALTER") ROLE \(name) LOGIN;"]
+            ["\(present == nil ? "CREATE" : "ALTER") ROLE \(name) LOGIN;", allowReplicationRole]
             + surplus.map { "REVOKE \(Quote.postgresName($0)) FROM \(name);" }
             + missing.map { "GRANT \(Quote.postgresName($0)) TO \(name);" }
         return statements.joined(separator: "\n")
@@ -97,6 +112,8 @@ enum PostgresStatements {
     static func addExtension(_ name: String) -> String {
         "SET search_path = public; CREATE EXTENSION IF NOT EXISTS \(Quote.postgresName(name)) CASCADE;"
     }
+
+    static func updateExtension(_ name: String) -> String { "ALTER EXTENSION \(Quote.postgresName(name)) UPDATE;" }
 
     static func rename(_ pairs: [(from: String, to: String)]) -> String {
         let renames = pairs.map {

@@ -96,25 +96,56 @@ set_aside() {
     echo "$aside"
 }
 
-# convert OLD NEW: stops the server, and writes a copy of its data for the new major version.
+# pg_upgrade_to OLD NEW OPTIONS…: after a failure, it prints the causes from pg_upgrade's own files.
+pg_upgrade_to() {
+    old=$1 new=$2
+    shift 2
+    said=$(as_postgres "/usr/lib/postgresql/$new/bin/pg_upgrade" --old-bindir "/usr/lib/postgresql/$old/bin" \
+        --old-datadir "$data" --new-datadir "$home/aside-version-$old" --old-options '-c archive_mode=off' \
+        --new-options '-c shared_preload_libraries=pg_stat_statements' "$@" 2>&1) && return
+    printf '%s\n' "$said" | grep -v ' ok$' | tail -n 12 | grep -v "$home" | head -n 6 >&2
+    # shellcheck disable=SC2016 # The inner shell expands it.
+    as_postgres sh -c 'cd "$0"/pg_upgrade_output.d && cat ./*/*.txt; grep -hE "ERROR:|CONTEXT:" ./*/log/pg_upgrade_dump*' \
+        "aside-version-$old" 2> /dev/null | head -n 6 >&2
+    return 1
+}
+
+# stop_copy OLD NEW
+stop_copy() {
+    ! as_postgres "/usr/lib/postgresql/$2/bin/pg_ctl" status -D "aside-version-$1" > /dev/null 2>&1 ||
+        as_postgres "/usr/lib/postgresql/$2/bin/pg_ctl" stop -s -D "aside-version-$1" -t 1200
+}
+
+# convert OLD NEW PORT: stops the server, and writes a copy of its data for the new major version. A server of that
+# version then runs on the copy, with its socket in the home directory.
 convert() {
     copy=$home/aside-version-$1
+    stop_copy "$1" "$2"
     [ "$(cat "$copy/PG_VERSION" 2> /dev/null)" != "$1" ] || as_postgres mv -T "$copy" "$copy-$(stamp)"
+    create_data "$2" "$copy"
     if [ "$(data_size)" -ge "$(($(df -k --output=avail "$home" | tail -n 1) * 4 / 5))" ]; then
         echo "the disk has no room for a second copy of $data" >&2
         exit 1
     fi
+    # The check finds most obstacles while the server still runs.
+    pg_upgrade_to "$1" "$2" --check --old-port "$3"
     systemctl stop patroni
     trap 'systemctl start patroni' EXIT
-    create_data "$2" "$copy"
-    as_postgres "/usr/lib/postgresql/$2/bin/pg_upgrade" --old-bindir "/usr/lib/postgresql/$1/bin" \
-        --old-datadir "$data" --new-datadir "$copy" --old-options '-c archive_mode=off' \
-        --new-options '-c shared_preload_libraries=pg_stat_statements' >&2
+    pg_upgrade_to "$1" "$2"
+    as_postgres "/usr/lib/postgresql/$2/bin/pg_ctl" start -s -D "$copy" -l "$copy/upgrade.log" \
+        -o "-k $home -p $3 -c listen_addresses= -c shared_preload_libraries=pg_stat_statements" < /dev/null > /dev/null
     trap - EXIT
+}
+
+# give_up_copy OLD NEW
+give_up_copy() {
+    systemctl start patroni
+    stop_copy "$1" "$2"
 }
 
 # switch_version OLD NEW: swaps the converted copy with the data in one step.
 switch_version() {
+    stop_copy "$1" "$2"
     retire_archive
     as_postgres mv -T --exchange "$home/aside-version-$1" "$data"
     sync "$home"

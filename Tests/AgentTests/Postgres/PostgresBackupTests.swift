@@ -76,6 +76,54 @@ import Testing
         }
     }
 
+    @Test func `a materialized view does not keep a backup from loading`() async throws {
+        try await SavedPostgres.with { estate in
+            let application = """
+                CREATE TABLE notes AS SELECT 1 AS n; CREATE POLICY own ON notes USING (true);
+                ALTER TABLE notes ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM notes;
+                CREATE MATERIALIZED VIEW inverse AS SELECT 1 / n FROM notes; UPDATE notes SET n = 0;
+                """
+            try await estate.server.sql(application, in: "forum", as: "forum")
+            #expect(try await estate.run(.save(Self.forum)).problem == nil)
+            #expect(
+                try await estate.restore(as: "copy").warnings?.first?.contains("public.inverse is not filled") == true
+            )
+            #expect(try await estate.server.sql("TABLE total;", in: "copy", as: "forum") == ["0"])
+        }
+    }
+
+    @Test func `a base backup survives a busy log, and its test notices a gap in that log`() async throws {
+        try await SavedPostgres.with { estate in
+            let base = BackupItem(.postgresBase)
+            try await estate.server.sql("CREATE TABLE notes (n int);", in: "forum", as: "forum")
+            let round = "psql -Xq forum -c 'INSERT INTO notes VALUES (1)' -c 'SELECT pg_switch_wal()' -c CHECKPOINT"
+            async let writer = Shell.run(estate.server.script("until [ -e stop ]; do \(round); sleep 0.1; done"))
+            let saved = try await estate.run(.save(base))
+            try estate.server.directory.write(["home/stop": ""])
+            _ = try await writer
+            #expect(saved.problem == nil)
+            #expect(try await estate.server.sql("TABLE pg_replication_slots;") == [])
+            #expect(try await estate.run(.prove(base)).words.contains("restored forum with all changes"))
+
+            let segment = "$(psql -XAtc 'SELECT pg_walfile_name(pg_current_wal_insert_lsn())')"
+            let gap = "lost=\(segment); while [ -e data/pg_wal/$lost ]; do \(round); done; rm archive/$lost.zst"
+            try await Shell.check(estate.server.script(gap))
+            #expect(try await estate.run(.prove(base)).problem?.contains("do not lead to a running server") == true)
+        }
+    }
+
+    @Test func `an apply updates the extensions that only the superuser can`() async throws {
+        try await SavedPostgres.with { estate in
+            try await estate.server.sql("CREATE EXTENSION pg_stat_statements VERSION '1.8';", in: "forum")
+            let own = "CREATE EXTENSION hstore VERSION '1.7'; SET session_replication_role = replica;"
+            try await estate.server.sql(own, in: "forum", as: "forum")
+            #expect(try await estate.missingActions() == [.updateExtension("pg_stat_statements", database: "forum")])
+            try await estate.applyContents()
+            #expect(try await estate.missingActions() == [])
+        }
+    }
+
     @Test func `a dropped database returns to the second before, with a warning about unlogged rows`() async throws {
         try await SavedPostgres.with { estate in
             let application = """
@@ -212,89 +260,6 @@ import Testing
             _ = try await load
             let figures: PostgresFigures = try await estate.client.value(of: PostgresFigures.query)
             #expect(figures.sizes.keys.sorted() == ["aside", "gone"] && !figures.archiveFails)
-        }
-    }
-}
-
-/// A server with the database `forum`, its reader and a repository.
-private struct SavedPostgres {
-    let server: LocalPostgres
-    let repository: Repository
-    var spec = PostgresSpec(
-        members: 1,
-        databases: [
-            .init(
-                name: "forum",
-                owner: .init(name: "forum", password: SecretReference("")),
-                extensions: ["earthdistance"]
-            )
-        ],
-        users: [.init(name: "reporter", password: SecretReference(""), reads: ["forum"])]
-    )
-
-    static func with(_ body: (SavedPostgres) async throws -> Void) async throws {
-        let settings = "archive_mode = always\narchive_command = 'sh ../archive.sh %p %f'\nmin_wal_size = 32MB"
-        let prepare = "cat > ../archive.sh << 'END'\n\(PostgresCommands.archiver)END\n"
-        try await LocalPostgres.with(settings: settings, prepare: prepare) { server in
-            let estate = SavedPostgres(server: server, repository: try Repository())
-            defer { estate.repository.remove() }
-            try server.directory.write(["cluster.json": estate.cluster.text])
-            try await estate.applyContents()
-            try await body(estate)
-        }
-    }
-
-    private var cluster: PostgresCluster {
-        var estate = Estate(name: "tern", hosts: [Host(name: "kestrel", ssh: .local, address: "127.0.0.1")])
-        estate.postgres = spec
-        return PostgresCluster(spec, in: estate)
-    }
-
-    private var installation: PostgresInstallation {
-        var installation = PostgresInstallation()
-        (installation.programs, installation.home, installation.sockets) = (server.programs, server.home, server.home)
-        (installation.user, installation.group) = (LocalPostgres.user, LocalPostgres.user)
-        (installation.config, installation.environment) = (server.directory["cluster.json"], server.environment)
-        return installation
-    }
-
-    var client: PostgresClient { PostgresClient(PostgresLogin(installation)) { try await Shell.run($0) } }
-
-    func missingActions() async throws -> [PostgresContentAction] {
-        PostgresContentAction.all(from: try await client.contents(withExtensionsOf: ["forum"]), to: spec, cluster)
-    }
-
-    func applyContents() async throws {
-        for action in try await missingActions() { try await client.perform(action) }
-    }
-
-    func run(_ job: BackupJob) async throws -> BackupRecord {
-        if !HostFile.exists(repository.place) { try await repository.make() }
-        var places = repository.places
-        (places.postgres, places.root) = (installation, server.directory.path)
-        return try await repository.record(job, places: places)
-    }
-
-    func restore(as name: String, until: Date? = nil) async throws -> BackupRecord {
-        let snapshot = try #require(try await repository.snapshots().first { $0.tags == ["pg/forum"] })
-        return try await run(
-            .restore(BackupRestore(item: BackupItem(.postgres, "forum"), snapshot: snapshot, into: name, until: until))
-        )
-    }
-
-    /// Loads a file as `trivet db load` does.
-    func load(_ file: String, as name: String) async throws {
-        let script = PostgresLoad.file.script("from_input", ["cat"], values: ["programs": server.programs])
-        let converting = Command("env", server.environment + ["bash", "-c", "exec < \(file)\n\(script)"])
-        let loader = PostgresLoader(
-            client: client,
-            setup: try #require(cluster.databases["forum"]),
-            host: "kestrel",
-            log: JobLog { _ in }
-        )
-        try await loader.create(name) { sink in
-            let status = try await Shell.read(from: converting, onError: { print($0) }, onBytes: sink)
-            #expect(status == 0)
         }
     }
 }

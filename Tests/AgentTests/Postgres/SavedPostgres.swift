@@ -1,0 +1,93 @@
+import EngineTypes
+import Estate
+import Foundation
+import Hosts
+import Planning
+import TestSupport
+import Testing
+
+@testable import DataStores
+@testable import Systems
+
+/// A server with the database `forum`, its reader and a repository.
+struct SavedPostgres {
+    let server: LocalPostgres
+    let repository: Repository
+    var spec = PostgresSpec(
+        members: 1,
+        databases: [
+            .init(
+                name: "forum",
+                owner: .init(name: "forum", password: SecretReference("")),
+                extensions: ["earthdistance"]
+            )
+        ],
+        users: [.init(name: "reporter", password: SecretReference(""), reads: ["forum"])]
+    )
+
+    static func with(_ body: (SavedPostgres) async throws -> Void) async throws {
+        let settings = "archive_mode = always\narchive_command = 'sh ../archive.sh %p %f'\nmin_wal_size = 32MB"
+        let prepare = "cat > ../archive.sh << 'END'\n\(PostgresCommands.archiver)END\n"
+        try await LocalPostgres.with(settings: settings, prepare: prepare) { server in
+            let estate = SavedPostgres(server: server, repository: try Repository())
+            defer { estate.repository.remove() }
+            try server.directory.write(["cluster.json": estate.cluster.text])
+            try await estate.applyContents()
+            try await body(estate)
+        }
+    }
+
+    var cluster: PostgresCluster {
+        var estate = Estate(name: "tern", hosts: [Host(name: "kestrel", ssh: .local, address: "127.0.0.1")])
+        estate.postgres = spec
+        return PostgresCluster(spec, in: estate)
+    }
+
+    var installation: PostgresInstallation {
+        var installation = PostgresInstallation()
+        (installation.programs, installation.home, installation.sockets) = (server.programs, server.home, server.home)
+        (installation.user, installation.group) = (LocalPostgres.user, LocalPostgres.user)
+        (installation.config, installation.environment) = (server.directory["cluster.json"], server.environment)
+        return installation
+    }
+
+    var client: PostgresClient { PostgresClient(PostgresLogin(installation)) { try await Shell.run($0) } }
+
+    func missingActions() async throws -> [PostgresContentAction] {
+        PostgresContentAction.all(from: try await client.contents(withExtensionsOf: ["forum"]), to: spec, cluster)
+    }
+
+    func applyContents() async throws {
+        for action in try await missingActions() { try await client.perform(action) }
+    }
+
+    func run(_ job: BackupJob) async throws -> BackupRecord {
+        if !HostFile.exists(repository.place) { try await repository.make() }
+        var places = repository.places
+        (places.postgres, places.root) = (installation, server.directory.path)
+        return try await repository.record(job, places: places)
+    }
+
+    func restore(as name: String, until: Date? = nil) async throws -> BackupRecord {
+        let snapshot = try #require(try await repository.snapshots().first { $0.tags == ["pg/forum"] })
+        return try await run(
+            .restore(BackupRestore(item: BackupItem(.postgres, "forum"), snapshot: snapshot, into: name, until: until))
+        )
+    }
+
+    /// Loads a file as `trivet db load` does.
+    func load(_ file: String, as name: String) async throws {
+        let script = PostgresLoad.file.script("from_input", ["cat"], values: ["programs": server.programs])
+        let converting = Command("env", server.environment + ["bash", "-c", "exec < \(file)\n\(script)"])
+        let loader = PostgresLoader(
+            client: client,
+            setup: try #require(cluster.databases["forum"]),
+            host: "kestrel",
+            log: JobLog { _ in }
+        )
+        try await loader.create(name) { sink in
+            let status = try await Shell.read(from: converting, onError: { print($0) }, onBytes: sink)
+            #expect(status == 0)
+        }
+    }
+}
