@@ -97,8 +97,7 @@ struct ContainerServer: Sendable {
     }
 
     private func command(_ action: String, _ arguments: [String]) -> Command {
-        let options: [String] = ["exec", "--interactive"] + (user.map { ["--user=\($0)"] } ?? [])
-        return Command("docker", options + [container, "sh"] + StackDumps.client(engine, action, arguments))
+        StackDumps.exec(StackDumps.client(engine, action, arguments), in: container, as: user)
     }
 }
 

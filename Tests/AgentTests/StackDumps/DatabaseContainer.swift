@@ -99,6 +99,13 @@ struct DatabaseContainer {
         try root.write(["bin/docker": script], mode: "0755")
     }
 
+    /// Returns a command that finds this container's stand-in for Docker.
+    func onHost(_ command: Command) -> Command {
+        var wrapped = Command("env", [command.executable] + command.arguments, environment: variables, timeout: 300)
+        wrapped.input = command.input
+        return wrapped
+    }
+
     func signal(_ command: Command) async throws -> Bool {
         var command = command
         command.environment = variables

@@ -23,6 +23,14 @@ package enum StackDumps {
         ["-c", script.text, "trivet-dump", engine == .off ? "" : engine.rawValue, action] + arguments
     }
 
+    /// Returns the command that runs `sh` in a container, with the arguments from ``client(_:_:_:)``.
+    ///
+    /// - Parameter user: the ID of the user, or nil for the container's default.
+    package static func exec(_ client: [String], in container: String, as user: Int?) -> Command {
+        let options: [String] = ["exec", "--interactive"] + (user.map { ["--user=\($0)"] } ?? [])
+        return Command("docker", options + [container, "sh"] + client)
+    }
+
     /// Backs up the dump on standard input, but only if the file `approval` exists when that input ends.
     package static func save(_ item: BackupItem, estate: String, ifApprovedBy approval: String) -> Command {
         let source = ["sh", "-c", #"cat && test -e "$0""#, approval]

@@ -150,6 +150,21 @@ postgres_start() {
     done
 }
 
+# ---- Moving one database
+
+# postgres_sql_in DATABASE
+postgres_sql_in() { database=$(postgres_address "$1") && postgres_sql; }
+
+# postgres_dump_one DATABASE OPTIONS…
+postgres_dump_one() {
+    address=$(postgres_address "$1")
+    shift
+    pg_dump -w -d "$address" --create --lock-wait-timeout=600000 "$@"
+}
+
+# postgres_load_as ROLE DATABASE
+postgres_load_as() { { echo "SET SESSION AUTHORIZATION $(postgres_name "$1");" && cat; } | postgres_sql_in "$2" > /dev/null; }
+
 # ---- Swapping
 
 # postgres_renames FROM TO ALLOW: prints the statements that rename a database if it exists, and allow or refuse its

@@ -1,0 +1,106 @@
+import Estate
+import Hosts
+import Planning
+import TestSupport
+import Testing
+
+@testable import DataStores
+@testable import Systems
+
+/// The hosts' part of `trivet db move`, between two real servers.
+@Suite(.serialized, .enabled(if: LocalPostgres.isPossible && DatabaseContainer.isPossible), .patientTimeouts)
+struct PostgresCopyTests {
+    private static let application = #"""
+        CREATE EXTENSION earthdistance CASCADE; CREATE ROLE "oc admin" LOGIN; GRANT CREATE ON SCHEMA public TO "oc admin";
+        ALTER ROLE "oc admin" SET work_mem = '5MB'; SET SESSION AUTHORIZATION "oc admin";
+        CREATE TABLE posts (id serial, body text); INSERT INTO posts (body) VALUES ('Grüße'); CREATE TABLE "a|%s
+        b" ();
+        CREATE TABLE hidden AS SELECT 1 AS n; ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        SELECT lo_from_bytea(0, 'picture');
+        """#
+
+    @Test func `a database goes from a container to the estate, and returns with its new rows to its old owner`()
+        async throws
+    {
+        try await withServers { box, container, estate in
+            try await box.sql(Self.application, in: "postgres")
+            let all = try await container.databases()
+            let source = try ContainerDatabase.chosen(among: all, named: nil, for: "forum")
+            let remarks = source.differences(from: PostgresCluster.Database(owner: "forum"), among: all).joined()
+            for words in ["not as: oc admin", "work_mem", "public.hidden", "locale changes from C"] {
+                #expect(remarks.contains(words))
+            }
+
+            let dump = try await Shell.check(box.onHost(container.dump(of: source.name, withRows: true))).output
+            try estate.server.directory.write(["dump": dump])
+            try await estate.load(estate.server.directory["dump"], as: "forum")
+            let (inContainer, inEstate) = (side(container, "postgres"), side(estate))
+            let writes = try await inContainer.endSessionsAndCountWrites()
+            #expect(try await inContainer.compare(with: inEstate, writesBefore: writes).contains("tables: 3, rows: 1"))
+
+            try await estate.server.sql("INSERT INTO posts (body) VALUES ('new');", in: "forum", as: "forum")
+            var sql: [UInt8] = []
+            let unload = PostgresUnload("forum", on: "kestrel")
+            #expect(await unload.run(on: estate.installation, write: { sql += $0 }, say: { print($0) }) == 0)
+            var load = try await container.beginLoad(like: source)
+            load.input = String(decoding: sql, as: UTF8.self)
+            try await Shell.check(box.onHost(load))
+            #expect(try await container.finishLoad(as: "postgres", stamp: "1") == "trivet_replaced_1_1")
+            let asOwner =
+                #"SET SESSION AUTHORIZATION "oc admin"; INSERT INTO posts (body) VALUES ('back'); TABLE posts;"#
+            #expect(try await box.sql(asOwner, in: "postgres") == ["1|Grüße", "2|new", "3|back"])
+        }
+    }
+
+    @Test func `a copy is refused if a row is missing, or if a client has changed one meanwhile`() async throws {
+        try await withServers { box, container, estate in
+            let (source, copy) = (side(container, "postgres"), side(estate))
+            try await box.sql("CREATE TABLE posts AS SELECT 1 AS n;", in: "postgres")
+            try await estate.server.sql("CREATE TABLE posts (n int);", in: "forum", as: "forum")
+            let writes = try await source.endSessionsAndCountWrites()
+            let missing = await #expect(throws: Failure.self) {
+                try await source.compare(with: copy, writesBefore: writes)
+            }
+            #expect(missing?.what.contains("public.posts") == true)
+
+            try await estate.server.sql("INSERT INTO posts VALUES (1);", in: "forum", as: "forum")
+            try await box.sql("UPDATE posts SET n = 2;", in: "postgres")
+            let changed = await #expect(throws: Failure.self) {
+                try await source.compare(with: copy, writesBefore: writes)
+            }
+            #expect(changed?.what.contains("a client wrote") == true)
+        }
+    }
+
+    @Test func `of several databases, only a named one or the namesake is chosen`() throws {
+        let all = [ContainerDatabase(name: "postgres", isEmpty: true), .init(name: "wiki"), .init(name: "shop")]
+        #expect(try ContainerDatabase.chosen(among: all, named: nil, for: "wiki").name == "wiki")
+        #expect(try ContainerDatabase.chosen(among: all, named: "shop", for: "wiki").name == "shop")
+        #expect(throws: Failure.self) { try ContainerDatabase.chosen(among: all, named: nil, for: "forum") }
+        #expect(throws: Failure.self) {
+            try ContainerDatabase.chosen(among: all, named: "postgres", for: "wiki").expectData()
+        }
+        #expect(all[1].differences(from: .init(owner: "wiki"), among: all).first?.hasSuffix("volume: shop") == true)
+    }
+
+    private func withServers(_ body: (DatabaseContainer, ContainerPostgres, SavedPostgres) async throws -> Void)
+        async throws
+    {
+        try await DatabaseContainer.with(.postgres) { box in
+            let container = try await ContainerPostgres("wiki_db") { try await Shell.run(box.onHost($0)) }
+            try await SavedPostgres.with { try await body(box, container, $0) }
+        }
+    }
+
+    private func side(_ container: ContainerPostgres, _ name: String) -> CopiedDatabase {
+        let query: CopiedDatabase.Query = { try await container.query($0, in: name) }
+        return CopiedDatabase(asSuperuser: query, asReader: query)
+    }
+
+    private func side(_ estate: SavedPostgres) -> CopiedDatabase {
+        CopiedDatabase(
+            asSuperuser: { [client = estate.client] in try await client.query($0, in: "forum") },
+            asReader: { [client = estate.client] in try await client.query($0, in: "forum", as: "forum") }
+        )
+    }
+}
