@@ -87,6 +87,8 @@ package struct Design: Sendable {
     package var routerPasswords: [String: [String: [Secret]]] = [:]
     /// The same for the routers of PostgreSQL.
     package var postgresPasswords: [String: [String: [Secret]]] = [:]
+    /// The swap of data that this deployment is a step of. Any other unfinished swap keeps its stacks from being deployed.
+    package var ownSwap: PendingSwap?
     /// The Prometheus targets of all systems, collected while the hosts' desired state is computed.
     package var scrapeTargets: [ScrapeTarget] = []
 

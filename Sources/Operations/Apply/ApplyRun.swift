@@ -30,7 +30,7 @@ struct ApplyRun: Workflow {
     func perform(what: String) async throws {
         if dialogue.assumeYes { try await lock(sessions, for: what) }
         var (survey, standing) = try await makeSurvey()
-        say(dialogue.text(of: survey.plan, full: false))
+        if !isStepOfSwap { say(dialogue.text(of: survey.plan, full: false)) }
         guard survey.plan.obstacles.isEmpty else { throw Failures(all: survey.plan.obstacles + survey.plan.unseen) }
         guard !survey.plan.isEmpty else {
             try await recordEmptyPlan(survey.plan, what: what, standing)
@@ -58,8 +58,20 @@ struct ApplyRun: Workflow {
         }
         await note(survey, what: what, failures: failures)
         guard failures.isEmpty, survey.plan.unseen.isEmpty else { throw Failures(all: failures + survey.plan.unseen) }
-        say("Done.")
+        if !isStepOfSwap { say("Done.") }
     }
+
+    /// Shows the plan and throws if it cannot be applied in full, for a workflow that applies it later.
+    func preview() async throws {
+        let (survey, standing) = try await makeSurvey()
+        say(dialogue.text(of: survey.plan, full: false))
+        let failures = survey.plan.obstacles + survey.plan.unseen
+        guard failures.isEmpty else { throw Failures(all: failures) }
+        if !allowsRemovals { try checkouts.confirmRemovals(in: survey.plan, standing) }
+    }
+
+    /// Whether a larger workflow has shown the plan, and keeps the stack's services stopped.
+    private var isStepOfSwap: Bool { intent.ownSwap != nil }
 
     private var checkouts: CheckoutGuard { CheckoutGuard(context: context, intent: intent) }
 
@@ -130,6 +142,7 @@ struct ApplyRun: Workflow {
             let failedRollOuts = await follower.follow(
                 intent.estate.stacks,
                 timeout: .seconds(timeout),
+                checksRoutes: !isStepOfSwap,
                 stopping: { interrupts.stopping }
             ) { line in await show(.note(host: nil, line)) }
             return failedRollOuts.isEmpty ? await execution.cleanUp() : failedRollOuts

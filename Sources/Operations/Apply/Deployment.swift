@@ -10,16 +10,11 @@ package struct Deployment: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func deploy(_ stack: String, timeout: Int = 300, allowsRemovals: Bool = false) async throws {
-        var intent = try await workspace.intent(Selection(stack: stack))
-        guard let chosen = intent.stacks.first(where: { $0.name == stack }) else {
-            throw Failure.unknown("the estate has no stack", [stack], among: intent.stacks.map(\.name))
-        }
-        intent.stacks = [chosen]
-        let final = intent
+        let intent = try await design(of: stack)
         try await connections.withAll(intent.estate.hosts) { sessions in
             try await ApplyRun(
                 context: context,
-                intent: final,
+                intent: intent,
                 sessions: sessions,
                 timeout: timeout,
                 needsOnlyOneHost: true,
@@ -28,7 +23,17 @@ package struct Deployment: Workflow {
             .perform(what: "trivet deploy \(stack)")
         }
         workspace.reportIngressWarnings()
-        try await warnAboutClosedPorts(of: chosen, intent)
+        try await warnAboutClosedPorts(of: intent.stacks[0], intent)
+    }
+
+    /// Returns the desired state, with this stack as the only one.
+    func design(of stack: String) async throws -> Design {
+        var intent = try await workspace.intent(Selection(stack: stack))
+        guard let chosen = intent.stacks.first(where: { $0.name == stack }) else {
+            throw Failure.unknown("the estate has no stack", [stack], among: intent.stacks.map(\.name))
+        }
+        intent.stacks = [chosen]
+        return intent
     }
 
     /// Warns if the stack's ports in `network.open` may still be closed, because a deployment does not change the

@@ -126,7 +126,7 @@ extension DumpJob {
         return host
     }
 
-    private static func findHost(of service: String, among hosts: any HostAccess) async throws -> String {
+    static func findHost(of service: String, among hosts: any HostAccess) async throws -> String {
         var places: [String] = []
         for host in hosts.reachable {
             let result = try await hosts.run(StackDumps.containers(of: service), on: host)
@@ -135,7 +135,7 @@ extension DumpJob {
         guard places.count == 1 else {
             throw Failure(
                 .refused,
-                "\(service) needs exactly one running container to load the dump, but has \(places.count)",
+                "\(service) needs exactly one running container, but has \(places.count)",
                 next: "check it with `trivet ps`; if it is paused, run `trivet service resume \(service)`"
             )
         }

@@ -35,6 +35,7 @@ package struct DeploymentFollower: Sendable {
     package func follow(
         _ stacks: [StackSpec],
         timeout: Duration,
+        checksRoutes: Bool = true,
         stopping: @escaping @Sendable () -> Bool,
         report: @escaping Reporter
     ) async -> [Failure] {
@@ -58,7 +59,7 @@ package struct DeploymentFollower: Sendable {
             for settled in complete.intersection(wereComplete) { pending[settled] = nil }
             wereComplete = complete
         }
-        guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
+        guard failures.isEmpty, checksRoutes, let host = hosts.reachable.first else { return failures }
         // Skip paused stacks, including those that are still being migrated.
         let running = changed.filter { $0.from == nil && !$0.isPaused }
         let names = Set(running.flatMap(\.routes).map(\.key.description))

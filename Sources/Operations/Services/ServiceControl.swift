@@ -42,6 +42,8 @@ package struct ServiceControl: Workflow {
         for swap in hold.swaps { say("  ! \(name) is stopped for \(swap.title). `\(swap.command)` finishes it.") }
         if hold.swaps.contains(where: \.restoresDump) {
             say("  ! Its database may have the old data, the restored data, or only a part of either.")
+        } else if hold.swaps.contains(where: { $0.move != nil }) {
+            say("  ! It may already be set up for a database to which its data has not moved yet.")
         } else if hold.hasRollback {
             say("  ! Its image, databases and volumes may be from different times.")
         }

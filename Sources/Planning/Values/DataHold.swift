@@ -5,6 +5,7 @@ import FoundationEssentials
 /// An unfinished volume replacement or data rollback, for which services have been stopped.
 package struct PendingSwap: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable { case replacement, rollback }
+    package enum MoveDirection: String, Sendable, Codable { case toEstate, back }
 
     package var kind: Kind
     /// The volume that is replaced, or the service whose update is rolled back. Earlier releases did not record the
@@ -23,6 +24,8 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     package var restoreCommand: String?
     /// The stamp in the names of the replaced data, if a whole stack is restored.
     package var stamp: String?
+    /// The direction, if a database moves between a stack's container and the estate's server.
+    package var move: MoveDirection?
 
     private init(_ kind: Kind, of name: String?, items: [BackupItem]) {
         let stored = StoredItems(items)
@@ -47,9 +50,12 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     /// The data that is being swapped.
     package var items: [BackupItem] { StoredItems(volumes: volumes, databases: databases, others: otherItems).items }
 
-    package var restoresDump: Bool { restoreCommand != nil && stamp == nil }
+    package var restoresDump: Bool { restoreCommand != nil && stamp == nil && move == nil }
 
-    package var title: String { "the \(restoreCommand == nil ? kind.rawValue : "restore") of \(name ?? "an update")" }
+    package var title: String {
+        let noun = move != nil ? "move" : restoreCommand != nil ? "restore" : kind.rawValue
+        return "the \(noun) of \(name ?? "an update")"
+    }
 
     /// The `trivet` command that the operator runs to finish this volume replacement or data rollback.
     package var command: String {

@@ -46,6 +46,7 @@ extension PendingSwap {
     }
 
     private func danger(among present: EstateVolumes?) -> String? {
+        guard move == nil else { return "its database may not have arrived" }
         guard kind == .replacement else { return "its databases and volumes may be from different times" }
         guard let present else { return "no agent reports whether the volume is in place" }
         return missingVolume(among: present).map { "the volume \($0) is missing" }
