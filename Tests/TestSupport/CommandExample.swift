@@ -177,6 +177,13 @@ package struct CommandExample: Sendable {
             ]
         ),
         Self(
+            test: "Miniflux moves from its own PostgreSQL to the estate's, and back with its new rows",
+            lines: [
+                "db move SERVICE --yes",
+                "db move SERVICE NAME --back --name postgres --yes --allow-removals --timeout 200",
+            ]
+        ),
+        Self(
             test: "packages are upgraded one host at a time, and the writer is switched first",
             lines: ["host upgrade --all --yes --force --timeout SECONDS"]
         ),

@@ -14,9 +14,8 @@ struct DbCommand: AsyncParsableCommand {
             """,
         subcommands: [
             DbStatusCommand.self, DbTopCommand.self, DbShellCommand.self, DbUsersCommand.self, DbDumpCommand.self,
-            DbLoadCommand.self, DbCheckCommand.self, DbFollowCommand.self, DbReplaceCommand.self, DbDropCommand.self,
-            DbRestartCommand.self,
-            DbRecoverCommand.self, DbUpgradeCommand.self,
+            DbLoadCommand.self, DbMoveCommand.self, DbCheckCommand.self, DbFollowCommand.self, DbReplaceCommand.self,
+            DbDropCommand.self, DbRestartCommand.self, DbRecoverCommand.self, DbUpgradeCommand.self,
         ]
     )
 }

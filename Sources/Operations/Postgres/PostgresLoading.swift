@@ -17,8 +17,9 @@ package struct PostgresLoading: Workflow {
 
     private let access: PostgresAccess
     private let source: Source
-    private let replacement: Replacement
+    private let target: LoadedDatabase
 
+    private var replacement: Replacement { target.replacement }
     package var context: OperationContext { access.context }
 
     package init(_ source: Source, into database: String, of access: PostgresAccess) throws {
@@ -27,12 +28,7 @@ package struct PostgresLoading: Workflow {
         }
         self.access = access
         self.source = source
-        let aside = LocalTime.replaced(database, at: Date())
-        replacement = Replacement(
-            name: database,
-            other: aside.replacingBytes("_replaced_", with: "_loaded_"),
-            aside: aside
-        )
+        target = LoadedDatabase(for: database, of: access)
     }
 
     /// - Parameter isAgreed: whether the operator has agreed to the load by piping SQL into the command.
@@ -48,9 +44,8 @@ package struct PostgresLoading: Workflow {
             try? await access.withClient(on: primary) { try await $0.drop(database: loaded) }
             throw error
         }
-        let store = PostgresStore()
         let losses = try await connections.withAll(access.estate.hosts) { hosts in
-            try await store.losses(of: replacement, via: storeAccess(through: hosts))
+            try await PostgresStore().losses(of: replacement, via: storeAccess(through: hosts))
         }
         if let losses {
             say("  - \(losses)")
@@ -59,13 +54,7 @@ package struct PostgresLoading: Workflow {
                 otherwise: "\(name) is unchanged; `trivet db replace \(name) \(loaded)` replaces it"
             )
         }
-        try await change(name, by: "trivet db load") { hosts in
-            let outcome = try await store.prepare(replacement, via: storeAccess(through: hosts)).run()
-            let client = PostgresClient(access.cluster, from: primary.name, of: hosts)
-            guard (try? await client.isEmpty(replacement.aside)) == true else { return outcome }
-            try await client.drop(database: replacement.aside)
-            return "\(name) is loaded"
-        }
+        try await change(name, by: "trivet db load") { try await target.publish(through: $0, on: primary) }
     }
 
     private func load(on host: Host) async throws {
@@ -81,14 +70,12 @@ package struct PostgresLoading: Workflow {
         let unchanged = "\(replacement.name) is unchanged"
         guard !interrupts.stopping else { throw Failure(.interrupted, "the load was interrupted; \(unchanged)") }
         guard status == 0, isComplete.isDone else {
-            let next =
-                "correct the dump. An extension in it must be listed under `postgres.databases.\(replacement.name).extensions`"
             throw Failure(
                 .refused,
                 "the dump could not be loaded; \(unchanged)",
                 host: host.name,
                 words: report.words,
-                next: next
+                next: target.advice(after: report.words)
             )
         }
         if !report.words.isEmpty { say(report.words.visibleLines) }

@@ -1,0 +1,154 @@
+import DataStores
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
+import Workspace
+
+/// Copies a database between a stack's container and the estate's server. The copy replaces nothing until it is checked.
+struct PostgresCopy: Workflow {
+    let inContainer: ContainerDatabase
+    /// What will be different for the application on the estate's server.
+    let differences: [String]
+
+    private let access: PostgresAccess
+    private let database: String
+    private let owner: String
+    private let container: ContainerPostgres
+    private let containerHost: Host
+    /// The member that dumps or loads. It is the container's host if possible, so that the data stays on the hosts.
+    private let member: Host
+    private let client: PostgresClient
+    private let hosts: any HostAccess
+
+    var context: OperationContext { access.context }
+
+    init(_ request: PostgresMoveRequest, database: String, of access: PostgresAccess, through hosts: any HostAccess)
+        async throws
+    {
+        let host = try await DumpJob.findHost(of: request.service, among: hosts)
+        let setup = access.cluster.databases[database] ?? PostgresCluster.Database(owner: database)
+        containerHost = try access.estate.chosen(host)
+        member = access.cluster.hosts.contains(host) ? containerHost : try await access.primary()
+        client = PostgresClient(access.cluster, from: member.name, of: hosts)
+        container = try await ContainerPostgres(request.service) { try await hosts.run($0, on: host) }
+        let all = try await container.databases()
+        inContainer = try ContainerDatabase.chosen(among: all, named: request.containerDatabase, for: database)
+        differences = inContainer.differences(from: setup, among: all)
+        owner = setup.owner
+        self.database = database
+        self.access = access
+        self.hosts = hosts
+    }
+
+    /// Loads the schema alone, which finds most obstacles while the application still runs.
+    func rehearse() async throws {
+        let trial = LoadedDatabase(for: database, of: access)
+        let outcome = await Result.of { try await load(trial, withRows: false) }
+        try? await client.drop(database: trial.name)
+        try outcome.get()
+    }
+
+    func toEstate() async throws {
+        let loaded = LoadedDatabase(for: database, of: access)
+        do {
+            try await copy(from: side(inContainer: inContainer.name), to: side(inEstate: loaded.name)) {
+                try await load(loaded, withRows: true)
+            }
+        } catch {
+            try? await client.drop(database: loaded.name)
+            throw error
+        }
+        say(try await loaded.publish(through: hosts, on: member))
+    }
+
+    /// Afterwards the estate's database has another name, so that nothing keeps writing to it or moves it once more.
+    func back() async throws {
+        do {
+            let loader = try await container.beginLoad(like: inContainer)
+            try await copy(from: side(inEstate: database), to: side(inContainer: ContainerPostgres.loading)) {
+                let dump = PostgresUnload(database, on: member.name).command
+                try await pipe(dump, on: member, to: loader, on: containerHost) { _ in
+                    "trivet logs \(container.service)"
+                }
+            }
+        } catch {
+            try? await container.discardLoad()
+            throw error
+        }
+        let stamp: String = LocalTime.text(Date()).filter(\.isNumber)
+        let previous = try await container.finishLoad(as: inContainer.name, stamp: stamp)
+        let retired = LocalTime.replaced(database, at: Date()).replacingBytes("_replaced_", with: "_moved_")
+        try await client.rename([(database, retired)])
+        say("the old data is kept as \(previous) in \(container.service), and as \(retired) in the estate's PostgreSQL")
+    }
+
+    private func load(_ target: LoadedDatabase, withRows: Bool) async throws {
+        let loader = PostgresLoad(for: database, into: target.name, on: member.name).fromInput
+        let dump = container.dump(of: inContainer.name, withRows: withRows)
+        try await pipe(dump, on: containerHost, to: loader, on: member, isQuiet: !withRows, advice: target.advice)
+    }
+
+    private func copy(from source: CopiedDatabase, to target: CopiedDatabase, by transfer: () async throws -> Void)
+        async throws
+    {
+        let writes = try await source.endSessionsAndCountWrites()
+        say("copying the data")
+        try await transfer()
+        say(try await source.compare(with: target, writesBefore: writes))
+    }
+
+    private func side(inContainer name: String) -> CopiedDatabase {
+        let query: CopiedDatabase.Query = { try await container.query($0, in: name) }
+        return CopiedDatabase(asSuperuser: query, asReader: query)
+    }
+
+    private func side(inEstate name: String) -> CopiedDatabase {
+        CopiedDatabase(
+            asSuperuser: { try await client.query($0, in: name) },
+            asReader: { try await client.query($0, in: name, as: owner, within: 86_400) }
+        )
+    }
+
+    /// Pipes one command into another. Between two hosts, the data passes through the operator's machine.
+    ///
+    /// - Parameter advice: returns the next step for the words of a failure.
+    private func pipe(
+        _ dump: Command,
+        on source: Host,
+        to loader: Command,
+        on target: Host,
+        isQuiet: Bool = false,
+        advice: (String) -> String
+    ) async throws {
+        let (dump, loader) = try await (saved(dump, as: "dump", on: source), saved(loader, as: "load", on: target))
+        let remote = { (command: Command, host: Host) in
+            workspace.connector.command(for: host, script: "exec \(command)")
+        }
+        let pipeline = { (first: Command, second: Command) in
+            let script = "\(first) < /dev/null | LC_ALL=C dd bs=1M status=progress | \(second)"
+            return Command("bash", ["-o", "pipefail", "-c", script])
+        }
+        let command =
+            source == target
+            ? remote(pipeline(dump, loader), source) : pipeline(remote(dump, source), remote(loader, target))
+        let report = LoadReport(total: nil, line: dialogue.makeProgressLine())
+        let status = try await programs.follow(command) { report.read($0) }
+        report.line.finish()
+        guard status == 0 else {
+            let what = "the data could not be copied, and is unchanged"
+            throw Failure(.refused, what, host: target.name, words: report.words, next: advice(report.words))
+        }
+        if !isQuiet, !report.words.isEmpty { say(report.words.visibleLines) }
+    }
+
+    /// Returns a short command that runs a long one, whose script would not fit into an argument of `ssh`.
+    private func saved(_ command: Command, as name: String, on host: Host) async throws -> Command {
+        let path = "/run/trivet/move-\(name).sh"
+        let saving = Command("sh", ["-c", #"umask 077 && cat > "$0""#, path], input: "exec \(command)\n")
+        try await hosts.run(saving, on: host.name, "writing \(path) failed", next: "trivet status")
+        return Command("sh", [path])
+    }
+}
