@@ -48,6 +48,7 @@ enum EndToEnd {
     @Suite struct Leaving {}
     @Suite struct DatabaseFailures {}
     @Suite struct Postgres {}
+    @Suite struct PostgresVersions {}
     @Suite struct Workers {}
     @Suite struct Servers {}
     @Suite struct Growing {}

@@ -33,8 +33,22 @@ extension EndToEnd.Postgres {
 
         let login = "PGPASSWORD=\(PostgresEstate.password) psql -h 10.77.255.1 -c ''"
         try await lab.on("kestrel", "\(login) forum forum").expect(0)
+        try await lab.on("kestrel", "PGSSLMODE=require PGSSLNEGOTIATION=direct \(login) forum forum").expect(0)
         try await lab.on("kestrel", "\(login) wiki forum").expect(2).says("permission denied")
         try await lab.on("kestrel", "\(login) postgres postgres").expect(2)
+    }
+
+    @Test func `an older version's dump loads although its index relies on the search path`() async throws {
+        let estate = try await PostgresEstate()
+        let dump = """
+            CREATE EXTENSION IF NOT EXISTS unaccent WITH SCHEMA public;
+            CREATE FUNCTION public.plain(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT unaccent($1)';
+            CREATE TABLE public.words AS SELECT 'café'::text AS word;
+            CREATE UNIQUE INDEX once ON public.words USING btree (public.plain(word));
+
+            """
+        try await estate.lab.succeed("db", "load", "wiki", input: dump).says("plain(text) now has its own search_path")
+        try await estate.lab.trivet("db", "shell", "wiki", input: "INSERT INTO words VALUES ('cafe')").says("\"once\"")
     }
 
     @Test func `a primary that loses power is replaced, and no acknowledged row is lost`() async throws {
@@ -177,7 +191,7 @@ extension EndToEnd.Postgres {
             try await reader.perform("delete Hail")
             try await lab.succeed("restore", "stack/\(reader.stack)", "--replace", "--yes")
             try await reader.check("has Hail")
-            try await lab.succeed("backup", "check", "pg/\(reader.name)")
+            try await lab.succeed("backup", "check", "pg/\(reader.name)", "pg-base").says("with all changes")
         }
     }
 
@@ -191,114 +205,6 @@ extension EndToEnd.Postgres {
             try await lab.succeed("backup", "run")
             try await lab.recover(from: vault, onto: "--hosts", "3")
             try await estate.ask("UPDATE kept SET word = word || '!' RETURNING word, place").says("Grüße!", "[1,2]")
-        }
-    }
-}
-
-private struct PostgresEstate {
-    private struct Report: Decodable {
-        struct Engine: Decodable { var status: Status }
-        struct Status: Decodable { var primary: String? }
-        var postgres: Engine
-    }
-
-    static let name = "test-postgres"
-    static let password = "of-the-tests"
-
-    let lab: TestLab
-
-    init() async throws { lab = try await Labs.lab(Self.name) }
-
-    static func up() async throws -> PostgresEstate {
-        let lab = try await Labs.up(name, "--hosts", "3")
-        try lab.append(
-            """
-            monitoring: off
-            edge: { acme: { email: ops@weather.example, ca: "https://\(lab.internet):14000/dir", root: lab-authority.pem } }
-            postgres:
-              members: 1
-              databases:
-                forum: { password: !secret forum-db, extensions: [vector] }
-                wiki: { password: !secret wiki-db }
-
-            """
-        )
-        try await lab.lab("start", "--all")
-        try await lab.succeed("init")
-        try await lab.succeed("secret", "set", "forum-db", input: password)
-        try await lab.succeed("secret", "set", "wiki-db", input: "another-one")
-        try await lab.trivet("apply", "--yes", timeout: 900).expect(0)
-        return try await PostgresEstate()
-    }
-
-    @discardableResult
-    func ask(_ statements: String, in database: String = "forum") async throws -> CommandResult {
-        try await lab.succeed("db", "shell", database, input: statements)
-    }
-
-    func roles() async throws -> (primary: String, standbys: [String]) {
-        let report = try await lab.trivet("db", "status", "--format", "json").decoded(as: Report.self)
-        guard let primary = report.postgres.status.primary else { throw NotInTime(description: "there is no primary") }
-        return (primary, lab.names.filter { $0 != primary })
-    }
-
-    func status(says words: String) async throws {
-        try await eventually("the status says: \(words)", within: .seconds(90), every: .seconds(1)) {
-            try await lab.trivet("status").words.contains(words)
-        } orSaying: {
-            (try? await lab.trivet("db", "status").words) ?? ""
-        }
-    }
-
-    func returnsToHealth() async throws {
-        try await lab.lab("start", "--all")
-        try await lab.lab("heal", "--all")
-        try await lab.becomesWell(within: .seconds(240), every: .seconds(2))
-    }
-
-    /// Waits for the next whole second and returns it, so that everything before this call lies before that second.
-    func nextSecond() async throws -> String {
-        try await Task.sleep(for: .seconds(1))
-        let second = "@\(Int(Date().timeIntervalSince1970))"
-        try await Task.sleep(for: .seconds(1))
-        return second
-    }
-
-    /// Writes rows through a host's router before, during and after the body. Every acknowledged row must be kept.
-    func ledger(on host: String, _ body: () async throws -> Void) async throws {
-        let client = try String(
-            contentsOfFile: "\(UnderTest.project)/Tests/Drills/clients/postgres-ledger",
-            encoding: .utf8
-        )
-        let first = Int(Date().timeIntervalSince1970) * 1_000_000
-        let options =
-            "--unit ledger --collect -p StandardOutput=truncate:/root/acknowledged -E PGPASSWORD=\(Self.password)"
-        try await lab.on(
-            host,
-            "cat > /root/ledger; systemd-run \(options) python3 /root/ledger \(first) 1200",
-            input: client
-        )
-        .expect(0)
-        do {
-            try await acknowledgesMore(on: host)
-            try await body()
-            try await acknowledgesMore(on: host)
-        } catch {
-            _ = try? await lab.on(host, "systemctl stop ledger")
-            throw error
-        }
-        let acknowledged = try await lab.on(host, "systemctl stop ledger && cut -d ' ' -f 1 /root/acknowledged").expect(
-            0
-        ).lines
-        let kept = try await ask("COPY ledger TO STDOUT").lines
-        #expect(Set(acknowledged).subtracting(kept).isEmpty)
-    }
-
-    private func acknowledgesMore(on host: String) async throws {
-        let count = { try await Int(lab.on(host, "wc -l < /root/acknowledged").lines.joined()) ?? 0 }
-        let before = try await count()
-        try await eventually("rows are acknowledged on \(host)", within: .seconds(60)) {
-            try await count() > before + 20
         }
     }
 }
