@@ -65,6 +65,7 @@ import Testing
         #expect(watched == ["front page", "forecast list"])
         let forum = try updates(of: "forum").applied(to: "web")
         #expect(forum.policy == .notify)
+        #expect(try updates(of: "forum").items.contains(BackupItem(.postgres, "forum")))
         #expect(forum.rule.range(of: "web") == TagRange("x"))
     }
 
@@ -91,7 +92,7 @@ import Testing
             for volume in stack.volumes where !volume.exclusive { shared.append(volume.name) }
         }
         #expect(estate.storage.engine == .ceph)
-        #expect(dumped == ["diary_db", "forum_db"])
+        #expect(dumped == ["diary_db"])
         #expect(shared == ["site_archive", "site_incoming"])
         let backup = BackupSettings(text: hostFiles()[BackupsSystem.settings] ?? "")
         #expect(backup?.without == ["forum_shared/backups"])

@@ -31,6 +31,10 @@ database:
   databases:
     site: { password: !secret site-db }
 
+postgres:
+  databases:
+    forum: { password: !secret forum-db, extensions: [vector] }
+
 stacks:
   site:
     compose: stacks/site/compose.yaml

@@ -8,7 +8,9 @@ services:
       DISCOURSE_FORCE_HTTPS: "true"
       DISCOURSE_DEVELOPER_EMAILS: ops@weather.example
       DISCOURSE_SECRET_KEY_BASE: ${SECRET_KEY_BASE}
-      DISCOURSE_DB_HOST: db
+      DISCOURSE_DB_HOST: 10.77.255.1
+      DISCOURSE_DB_NAME: forum
+      DISCOURSE_DB_USERNAME: forum
       DISCOURSE_DB_PASSWORD: ${DB_PASSWORD}
       DISCOURSE_REDIS_HOST: redis
       DISCOURSE_SMTP_ADDRESS: smtp.example.org
@@ -29,21 +31,6 @@ services:
       # Swarm stops an unhealthy container, so this period must cover the longest migration.
       start_period: 20m
 
-  db:
-    # Discourse needs the extension `vector`, which the plain `postgres` image lacks.
-    image: pgvector/pgvector:pg18-trixie
-    environment:
-      POSTGRES_USER: discourse
-      POSTGRES_PASSWORD: ${DB_PASSWORD}
-    # Since version 18, the image keeps its data in a subdirectory of this path.
-    volumes: ["db:/var/lib/postgresql"]
-    shm_size: 512M
-    stop_grace_period: 2m
-    healthcheck:
-      test: [CMD, pg_isready, -h, 127.0.0.1, -U, discourse]
-      interval: 10s
-      start_period: 10m
-
   redis:
     image: redis:7.4
     # Redis holds the queue of background jobs, such as mail that is not sent yet.
@@ -56,5 +43,4 @@ services:
 
 volumes:
   shared:
-  db:
   redis:
