@@ -22,7 +22,7 @@ extension EndToEnd.PostgresVersions {
         try await lab.run(psql + ["CREATE EXTENSION file_fdw"]).expect(0)
         try await lab.trivet("db", "move", server, "--yes").expect(1).says("file_fdw").doesNotSay("is stopped")
         try await lab.run(psql + ["DROP EXTENSION file_fdw"]).expect(0)
-        try await lab.succeed("db", "move", server, "--yes").says("the same number of rows").doesNotSay("note:")
+        try await lab.succeed("db", "move", server, "--yes").says("the same numbers of rows").doesNotSay("note:")
         try await reader.check("has Rain")
         try await reader.perform("write Snow")
         try await estate.ask("TABLE categories", in: reader.stack).says("Rain", "Snow")

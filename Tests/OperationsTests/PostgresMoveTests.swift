@@ -1,5 +1,6 @@
 import Estate
 import Planning
+import Systems
 import Testing
 
 @testable import Operations
@@ -32,6 +33,23 @@ struct PostgresMoveTests {
         #expect(needsCopy(back: false, pending: nil, service: false, data: true) == nil)
         #expect(needsCopy(back: true, pending: nil, service: true, data: false) == nil)
         #expect(needsCopy(back: false, pending: .toEstate, service: false, data: false) == nil)
+    }
+
+    @Test func `a stack that cannot be stopped as a whole is refused`() throws {
+        let (server, web) = (
+            ServiceChange.Service(name: "wiki_db", replicas: 1), ServiceChange.Service(name: "wiki_web", replicas: 2)
+        )
+        let request = Self.request(back: false)
+        #expect(try request.clients(among: [server, web]) == ["wiki_web"])
+        #expect(throws: Failure.self) { try request.clients(among: [server]) }
+        #expect(throws: Failure.self) {
+            try request.clients(among: [server, web, .init(name: "wiki_cron", replicas: nil)])
+        }
+    }
+
+    @Test func `the way back names the same database of the container`() {
+        let request = PostgresMoveRequest(service: "wiki_db", database: nil, containerDatabase: "live", isBack: false)
+        #expect(request.reversed.command(for: "wiki") == "trivet db move wiki_db wiki --name live --back")
     }
 
     @Test func `the stack's files must already describe the state after the move`() throws {

@@ -14,7 +14,7 @@ struct DbMoveCommand: AsyncParsableCommand {
 
             EXAMPLES
               trivet db move wiki_db
-              trivet db move wiki_db --back
+              trivet db move wiki_db wiki --back
             """
     )
 

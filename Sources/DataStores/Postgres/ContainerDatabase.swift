@@ -10,7 +10,10 @@ package struct ContainerDatabase: Sendable, Codable {
             (SELECT relowner \(PostgresStatements.ownTables) GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT 1), datdba)),
           'logins', ARRAY(SELECT rolname FROM pg_roles WHERE rolcanlogin ORDER BY 1),
           'roleSettings', ARRAY(SELECT DISTINCT split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting WHERE setdatabase = 0),
-          'guardedTables', ARRAY(SELECT oid::regclass::text \(PostgresStatements.ownTables) AND relforcerowsecurity ORDER BY 1))
+          'guardedTables', ARRAY(SELECT oid::regclass::text \(PostgresStatements.ownTables) AND relforcerowsecurity ORDER BY 1),
+          'exposedTables', ARRAY(SELECT oid::regclass::text \(PostgresStatements.ownTables) AND relrowsecurity AND NOT relforcerowsecurity
+            AND EXISTS (SELECT FROM pg_roles r WHERE rolcanlogin AND NOT rolbypassrls AND NOT pg_has_role(r.oid, relowner, 'USAGE'))
+            ORDER BY 1))
         FROM pg_database WHERE datname = current_database();
         """
 
@@ -27,9 +30,11 @@ package struct ContainerDatabase: Sendable, Codable {
     var roleSettings: [String] = []
     /// The tables whose row security binds their owner too, unless that is a superuser.
     var guardedTables: [String] = []
+    /// The tables whose row security binds another user, but would not bind that user as their owner.
+    var exposedTables: [String] = []
 
-    /// Chooses the database of a move: the named one, or the only one with data, or the namesake of the estate's.
-    package static func chosen(among all: [Self], named name: String?, for partner: String) throws -> Self {
+    /// Chooses the database of a move: the named one, or else the only one with data.
+    package static func chosen(among all: [Self], named name: String?) throws -> Self {
         if let name {
             guard let named = all.first(where: { $0.name == name }) else {
                 throw Failure.unknown("the container has no database", [name], among: all.map(\.name.visible))
@@ -39,19 +44,25 @@ package struct ContainerDatabase: Sendable, Codable {
         let filled = all.filter { !$0.isEmpty }
         let own = all.filter { $0.name != "postgres" }
         let candidates = [filled, own, all].first { !$0.isEmpty } ?? []
-        guard let chosen = candidates.count == 1 ? candidates.first : candidates.first(where: { $0.name == partner })
-        else {
+        guard let chosen = candidates.first, candidates.count == 1 else {
             let what = "the container has several databases: \(candidates.map(\.name.visible).abridged)"
             throw Failure(.invalid, what, next: "choose one with --name NAME")
         }
         return chosen
     }
 
-    /// Refuses a database without data, which would replace the estate's with nothing.
-    package func expectData() throws {
-        guard isEmpty else { return }
-        let next = "if the application has no data yet, just deploy its stack"
-        throw Failure(.refused, "the container's database \(name.visible) is empty", next: next)
+    /// Refuses a database that must not move to the estate's server as it is.
+    package func expectMovable() throws {
+        guard !isEmpty else {
+            let next = "if the application has no data yet, just deploy its stack"
+            throw Failure(.refused, "the container's database \(name.visible) is empty", next: next)
+        }
+        guard !exposedTables.isEmpty else { return }
+        throw Failure(
+            .refused,
+            "the application would own its tables, and so bypass the row security of \(exposedTables.map(\.visible).abridged)",
+            next: "run `ALTER TABLE NAME FORCE ROW LEVEL SECURITY` for each, or keep the database in its stack"
+        )
     }
 
     /// Describes what will be different for the application on the estate's server.

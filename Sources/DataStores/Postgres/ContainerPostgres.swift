@@ -73,11 +73,12 @@ package struct ContainerPostgres: Sendable {
 
     package func discardLoad() async throws { try await run("drop_matching", [Self.loading]) }
 
-    /// Gives a database's name to the loaded one, and returns the name under which the previous data is kept.
+    /// Gives a database's name and grants to the loaded one, and returns the name under which the previous data is kept.
     ///
     /// - Parameter stamp: the digits of the current time.
     package func finishLoad(as database: String, stamp: String) async throws -> String {
         try await query("\(PostgresLoadHelpers.removal) ANALYZE;", in: Self.loading)
+        try await run("copy_rights", [database, Self.loading])
         try await run("swap", ["trivet_replaced_\(stamp)", database])
         return "trivet_replaced_\(stamp)_1"
     }

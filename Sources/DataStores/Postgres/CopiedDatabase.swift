@@ -51,6 +51,6 @@ package struct CopiedDatabase: Sendable {
             throw Failure(.refused, what, next: next)
         }
         let total = own.dropLast().compactMap { Int($0.bytes(before: "|").prefix(15)) }.reduce(0, &+)
-        return "both databases have the same number of rows in each table (tables: \(own.count - 1), rows: \(total))"
+        return "both databases show the same numbers of rows (tables: \(own.count - 1), rows: \(total))"
     }
 }

@@ -29,13 +29,15 @@ struct PostgresBase {
         let name = "\(Self.item).tar"
         let command = BackupCommands.saveOutput(of: copy, as: name, of: Self.item, estate: context.settings.estate)
         let slot = "SELECT pg_create_physical_replication_slot('trivet_base_' || pg_backend_pid(), true, true);\n"
-        _ = try await Shell.write(to: member.local.login.script(), onOutput: { _ in }, onError: context.log.warn) {
+        let session = member.local.login.script()
+        let status = try await Shell.write(to: session, onOutput: { _ in }, onError: context.log.say) {
             try await $0.write(slot)
             try await SnapshotMaking(context: context).run(command)
         }
+        try JobFailure.check(status)
     }
 
-    /// Replays the log up to now. If this member's log does not reach back far enough, the copy only has to start.
+    /// Replays the log up to now, if this member's reaches back far enough, and counts the rows of all databases.
     func test() async throws {
         guard let latest = try await context.repository.snapshots(of: Self.item).first else {
             throw JobFailure("there is no base backup")
@@ -43,11 +45,21 @@ struct PostgresBase {
         let hasLog = member.logStart.map { $0 <= latest.time } ?? false
         let moment = hasLog ? Date(timeIntervalSince1970: TaskClock.date.timeIntervalSince1970.rounded(.up)) : nil
         if let moment { try await commit(after: moment) }
+        if !hasLog {
+            context.log.warn("the log on \(member.host) begins after the base backup, so it was not replayed")
+        }
         do {
             try await serve(latest, until: moment, leaving: 0) { server in
-                let names = try await server.filledDatabases().abridged
-                context.log.say(
-                    "restored \(names) \(hasLog ? "with all changes since the backup" : "as of the backup")"
+                let filled = try await server.filledDatabases()
+                var rows = 0
+                for database in try await server.contents().databases where filled.contains(database.name) {
+                    rows += try await server.rowCount(of: database.name, as: database.owner)
+                }
+                // The number falls whenever the operator drops a restored copy, so it is not compared.
+                try context.log.confirm(
+                    rows: rows,
+                    details: hasLog ? ", with all changes since the backup" : "",
+                    previous: nil
                 )
             }
         } catch let error as TemporaryPostgres.DidNotStart {

@@ -39,7 +39,7 @@ enum PostgresLoadHelpers {
     /// Builds an index or fills a materialized view, with the owner's rights.
     ///
     /// Since version 17, PostgreSQL does that without the session's search path. A function that relies on it gets its
-    /// own, as the release notes advise.
+    /// own, as the release notes advise. A dump turns row security off, which fails where it binds the owner too.
     private static let build = """
         CREATE FUNCTION \(schema).build(statement text) RETURNS void LANGUAGE plpgsql AS $$
         DECLARE calls text; culprit regprocedure;
@@ -56,6 +56,10 @@ enum PostgresLoadHelpers {
             EXECUTE format('ALTER FUNCTION %s SET search_path = %s', culprit,
               replace(current_setting('search_path'), ', \(schema)', ''));
             RAISE WARNING 'the function % now has its own search_path, which an index or a materialized view needs', culprit;
+          WHEN insufficient_privilege THEN
+            IF current_setting('row_security')::boolean THEN RAISE; END IF;
+            PERFORM set_config('row_security', 'on', true);
+            RAISE WARNING 'row security may hide rows from this statement: %', statement;
           END;
         END LOOP; END $$;
         """

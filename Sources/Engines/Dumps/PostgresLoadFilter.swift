@@ -30,8 +30,8 @@ package struct PostgresLoadFilter {
         ]
     private static let serverStarts = [
         "ALTER ROLE ", "COMMENT ON DATABASE ", "COMMENT ON ROLE ", "CREATE DATABASE ", "CREATE ROLE ", "DROP DATABASE ",
-        "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET row_security ",
-        "SET transaction_timeout ", "UPDATE pg_catalog.pg_database ",
+        "DROP ROLE ", "SET SESSION AUTHORIZATION ", "SET default_tablespace ", "SET transaction_timeout ",
+        "UPDATE pg_catalog.pg_database ",
     ]
     private static let privilegeStarts = [
         "ALTER DEFAULT PRIVILEGES ", "COMMENT ON EXTENSION ", "COMMENT ON SCHEMA ", "GRANT ", "REVOKE ",

@@ -27,6 +27,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var beginsPaused = false
     /// Whether the estate file sets `paused: true` for the stack.
     package var isPausedInFile: Bool?
+    /// The one service to deploy, if all others are to stay as they are for now.
+    package var onlyService: String?
     /// How long a deployment waits for each job, in seconds.
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.

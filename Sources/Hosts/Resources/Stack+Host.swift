@@ -75,6 +75,7 @@ extension Stack: HostResource {
         if let networkMTU { document.setNetworkMTU(networkMTU) }
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
+        if let onlyService { return try await deploy(document.keeping([onlyService]), report: report) }
         try await freePorts(there, report: report)
         await report("deploying the stack \(name)")
         if services.contains(where: \.isJob) || !absentDependencies(among: there).isEmpty {

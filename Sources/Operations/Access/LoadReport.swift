@@ -49,10 +49,11 @@ final class OneTimeFlag: Sendable {
     func set() { done.store(true, ordering: .relaxed) }
 }
 
-/// Shows the progress of a data transfer, and keeps its last error lines.
+/// Shows the progress of a data transfer, and keeps its warnings and last error lines.
 final class LoadReport: Sendable {
     private struct State {
         var bytes = 0
+        var warnings: [String] = []
         var words: [String] = []
     }
     private let total: Int?
@@ -65,7 +66,7 @@ final class LoadReport: Sendable {
         self.line = line
     }
 
-    var words: String { state.withLock { $0.words.joined(separator: "\n") } }
+    var words: String { state.withLock { ($0.warnings + $0.words).joined(separator: "\n") } }
 
     var summary: String {
         let bytes = state.withLock { $0.bytes }
@@ -81,7 +82,13 @@ final class LoadReport: Sendable {
     func read(_ line: String) {
         if let bytes = LoadProgress.copied(line) { return show { _ in bytes } }
         guard !line.hasSuffix(" records in"), !line.hasSuffix(" records out") else { return }
-        state.withLock { $0.words = Array(($0.words + [line]).suffix(8)) }
+        state.withLock { state in
+            if line.hasPrefix(BackupRecord.warningPrefix), state.warnings.count < 1000 {
+                state.warnings.append(line)
+            } else {
+                state.words = Array((state.words + [line]).suffix(8))
+            }
+        }
     }
 
     private func show(_ change: (Int) -> Int) {

@@ -35,7 +35,7 @@ struct PostgresCopy: Workflow {
         client = PostgresClient(access.cluster, from: member.name, of: hosts)
         container = try await ContainerPostgres(request.service) { try await hosts.run($0, on: host) }
         let all = try await container.databases()
-        inContainer = try ContainerDatabase.chosen(among: all, named: request.containerDatabase, for: database)
+        inContainer = try ContainerDatabase.chosen(among: all, named: request.containerDatabase)
         differences = inContainer.differences(from: setup, among: all)
         owner = setup.owner
         self.database = database
@@ -64,7 +64,6 @@ struct PostgresCopy: Workflow {
         say(try await loaded.publish(through: hosts, on: member))
     }
 
-    /// Afterwards the estate's database has another name, so that nothing keeps writing to it or moves it once more.
     func back() async throws {
         do {
             let loader = try await container.beginLoad(like: inContainer)
@@ -80,9 +79,7 @@ struct PostgresCopy: Workflow {
         }
         let stamp: String = LocalTime.text(Date()).filter(\.isNumber)
         let previous = try await container.finishLoad(as: inContainer.name, stamp: stamp)
-        let retired = LocalTime.replaced(database, at: Date()).replacingBytes("_replaced_", with: "_moved_")
-        try await client.rename([(database, retired)])
-        say("the old data is kept as \(previous) in \(container.service), and as \(retired) in the estate's PostgreSQL")
+        say("the previous data of \(container.service) is kept there as \(previous)")
     }
 
     private func load(_ target: LoadedDatabase, withRows: Bool) async throws {

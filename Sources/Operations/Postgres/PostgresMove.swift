@@ -1,6 +1,8 @@
 import DataStores
 import EngineTypes
+import Escaping
 import Estate
+import FoundationEssentials
 import Planning
 import Systems
 import Workspace
@@ -9,6 +11,8 @@ import Workspace
 package struct PostgresMove: Workflow {
     /// What the hosts have, and what is left to do.
     private struct Situation: Sendable {
+        var hosts: any OpenHosts
+        var client: PostgresClient
         var hold: ServiceHold
         var progress: PostgresMoveRequest.Progress
         var needsCopy: Bool
@@ -19,6 +23,8 @@ package struct PostgresMove: Workflow {
     private let database: String
     private let swap: PendingSwap
     private let design: Design
+    /// The other stacks that write to the estate's database.
+    private let strangers: [String]
     private let timeout: Int
 
     package var context: OperationContext { access.context }
@@ -29,6 +35,8 @@ package struct PostgresMove: Workflow {
         database = try request.database(of: design.stacks[0], in: design.estate)
         swap = request.swap(of: database)
         design.ownSwap = swap
+        let whole = try await context.workspace.intent(Selection())
+        strangers = whole.stacks(writingTo: [BackupItem(.postgres, database)]).filter { $0 != request.stack }
         self.design = design
         self.request = request
         self.timeout = timeout
@@ -37,68 +45,69 @@ package struct PostgresMove: Workflow {
     package func confirmAndRun(allowsRemovals: Bool) async throws {
         try await connections.withAll(design.estate.hosts) { hosts in
             let situation = try await situation(on: hosts)
-            try await deployment(on: hosts, in: context, allowsRemovals: allowsRemovals).preview()
-            for line in try await steps(in: situation, on: hosts) { say("  \(line)") }
+            var deployment = deployment(on: hosts, in: context)
+            deployment.allowsRemovals = allowsRemovals
+            try await deployment.preview()
+            for line in try await steps(in: situation) { say("  \(line)") }
         }
         try dialogue.agree("Move it?", otherwise: "nothing was moved")
-        try await change(request.service, by: "trivet db move") { hosts in
-            try await run(in: situation(on: hosts), on: hosts)
-        }
+        try await change(request.service, by: "trivet db move") { try await run(in: situation(on: $0)) }
     }
 
     private func situation(on hosts: any OpenHosts) async throws -> Situation {
         let store = try storeAccess(through: hosts)
-        let services = try await store.services()
-        let members = services.filter { $0.spec.labels?[Labels.stack] == request.stack }
-        let stoppable = members.filter { !$0.isJob && $0.spec.mode?.replicated != nil }.map(\.spec.name)
+        let members = try await store.services().filter { $0.spec.labels?[Labels.stack] == request.stack }
+        let names = try request.clients(among: members.filter { !$0.isJob }.map(ServiceChange.Service.init))
         let client = PostgresClient(access.cluster, from: try await access.primary().name, of: hosts)
-        let exists = try await client.contents().database(named: database) != nil
-        guard exists || request.isBack else {
-            throw Failure(.refused, "the database \(database) does not exist yet", next: "trivet apply --skip stacks")
-        }
         let progress = PostgresMoveRequest.Progress(
             pending: PendingSwap.all(among: members).first(where: swap.finishes)?.move,
             hasService: members.contains { $0.spec.name == request.service },
-            estateHasData: exists ? try await !client.isEmpty(database) : false
+            estateHasData: try await hasOwnData(client)
         )
-        let names = stoppable.filter { $0 != request.service }
         return Situation(
+            hosts: hosts,
+            client: client,
             hold: ServiceHold(names: names, swap: swap, access: store, timeout: .seconds(timeout)),
             progress: progress,
             needsCopy: try request.needsCopy(of: database, after: progress)
         )
     }
 
-    private func steps(in situation: Situation, on hosts: any OpenHosts) async throws -> [String] {
+    /// Returns whether the estate's database has data, and refuses one that may have another application's.
+    private func hasOwnData(_ client: PostgresClient) async throws -> Bool {
+        guard try await client.contents().database(named: database) != nil else {
+            guard !request.isBack else { return false }
+            throw Failure(.refused, "the database \(database) does not exist yet", next: "trivet apply --skip stacks")
+        }
+        guard try await !client.isEmpty(database) else { return false }
+        guard let stranger = strangers.first else { return true }
+        let next = "name another database, or remove this one's password from that stack"
+        throw Failure(.refused, "the database \(database) has data, and the stack \(stranger) uses it too", next: next)
+    }
+
+    private func steps(in situation: Situation) async throws -> [String] {
         guard situation.needsCopy else { return ["~ \(request.stack): start it again; its data is in place"] }
         let stop = "~ \(request.stack): stop it while the data is copied"
         guard request.isBack else {
-            let copy = try await copy(on: hosts)
-            try copy.inContainer.expectData()
-            let replaced = "! \(database) already has data, which is kept under another name"
-            return [
-                stop, "+ \(database): a copy of the database \(copy.inContainer.name.visible) in \(request.service)",
-            ]
-                + (situation.progress.estateHasData ? [replaced] : []) + copy.differences.map { "! \($0)" }
+            let copy = try await copy(in: situation)
+            try copy.inContainer.expectMovable()
+            let addition =
+                "+ \(database): a copy of the database \(copy.inContainer.name.visible) in \(request.service)"
+            let replaced = situation.progress.estateHasData ? ["\(database) already has data, which is kept aside"] : []
+            return [stop, addition] + (replaced + copy.differences).map { "! \($0)" }
         }
-        let isInUse = situation.progress.hasService && situation.progress.pending == nil
+        let mayBeInUse = situation.progress.hasService && situation.progress.pending == nil
         return [
             stop, "~ \(request.service): replace its data with \(database), and keep the old data under another name",
             "~ \(database): keep it under another name",
-        ] + (isInUse ? ["! \(request.service) is already running, so it may have rows that \(database) lacks"] : [])
+        ] + (mayBeInUse ? ["! \(request.service) is already running, so it may have rows that \(database) lacks"] : [])
     }
 
-    private func run(in situation: Situation, on hosts: any OpenHosts) async throws -> String {
-        if situation.needsCopy, !request.isBack {
-            let copy = try await copy(on: hosts)
-            try await copy.rehearse()
-            try await prepare(situation) { try await copy.toEstate() }
-        } else if situation.needsCopy {
-            try await prepare(situation) {}
-        }
+    private func run(in situation: Situation) async throws -> String {
+        if situation.needsCopy { try await request.isBack ? copyBack(in: situation) : copyToEstate(in: situation) }
         do {
-            try await deployment(on: hosts, in: context.agreed, allowsRemovals: true).perform(what: "trivet db move")
-            if situation.needsCopy, request.isBack { try await copy(on: hosts, within: timeout).back() }
+            if situation.needsCopy, request.isBack { try await retireDatabase(situation.client) }
+            try await deployment(on: situation.hosts, in: context.agreed).perform(what: "trivet db move")
         } catch {
             throw stopped(by: error)
         }
@@ -107,14 +116,57 @@ package struct PostgresMove: Workflow {
             say(outcome)
             throw Failures(all: failures)
         }
-        await warnAboutRoutes(on: hosts)
+        await warnAboutRoutes(on: situation.hosts)
         if !request.isBack { try await warnIfUnused() }
         return outcome
     }
 
-    /// Stops the stack and does the work that precedes its deployment. After a failure, the stack runs as before, unless
-    /// an earlier attempt may have deployed it.
-    private func prepare(_ situation: Situation, _ work: () async throws -> Void) async throws {
+    private func deployment(on hosts: any OpenHosts, in context: OperationContext) -> ApplyRun {
+        ApplyRun(
+            context: context,
+            intent: design,
+            sessions: hosts,
+            timeout: timeout,
+            needsOnlyOneHost: true,
+            allowsRemovals: true
+        )
+    }
+}
+
+/// The copy of the data, which comes before the stack's deployment.
+extension PostgresMove {
+    private func copyToEstate(in situation: Situation) async throws {
+        let copy = try await copy(in: situation)
+        try await copy.rehearse()
+        try await whileStopped(situation) { try await copy.toEstate() }
+    }
+
+    /// Starts the container alone, so that no job or client of the stack works on its outdated data.
+    private func copyBack(in situation: Situation) async throws {
+        do {
+            var server = deployment(on: situation.hosts, in: context.agreed)
+            server.intent.stacks[0].onlyService = request.service.bytes(after: "_")
+            try await server.perform(what: "trivet db move")
+            let copy = try await copy(in: situation, within: timeout)
+            try await whileStopped(situation) { try await copy.back() }
+        } catch  where !situation.progress.hasService {
+            // A later move would take this container for the application's current data.
+            let removal = Command("docker", ["service", "rm", request.service])
+            let manager = SwarmState.manager(among: situation.hosts, seen: await SwarmState.read(situation.hosts))
+            if let manager { _ = try? await situation.hosts.run(removal, on: manager) }
+            throw error
+        }
+    }
+
+    /// Renames the estate's database, so that nothing keeps writing to it or moves it once more.
+    private func retireDatabase(_ client: PostgresClient) async throws {
+        let retired = LocalTime.replaced(database, at: Date()).replacingBytes("_replaced_", with: "_moved_")
+        try await client.rename([(database, retired)])
+        say("the estate's database is kept as \(retired)")
+    }
+
+    /// Stops the stack for the work. After a failure it runs as before, unless an earlier attempt may have deployed it.
+    private func whileStopped(_ situation: Situation, _ work: () async throws -> Void) async throws {
         do {
             try await situation.hold.stop {
                 say("\($0) is stopped; if this is interrupted, `\(swap.command)` finishes it")
@@ -126,13 +178,37 @@ package struct PostgresMove: Workflow {
         }
     }
 
+    /// - Parameter seconds: how long the container's server may take to start.
+    private func copy(in situation: Situation, within seconds: Int = 0) async throws -> PostgresCopy {
+        let deadline = time.now() + .seconds(seconds)
+        while true {
+            do {
+                return try await PostgresCopy(request, database: database, of: access, through: situation.hosts)
+            } catch let failure as Failure where failure.kind == .refused && time.now() < deadline {
+                try await time.sleep(.seconds(2))
+            }
+        }
+    }
+}
+
+/// The messages about the result.
+extension PostgresMove {
+    private var wayBack: String { "`\(request.reversed.command(for: database))`" }
+
+    private var outcome: String {
+        guard !request.isBack else {
+            return "the data is back in \(request.service); remove \(database) from the estate file"
+        }
+        return "the data is now in \(database), and the volume of \(request.service) is kept. "
+            + "To go back, restore the stack's files and run \(wayBack)"
+    }
+
     private func stopped(by error: any Error) -> Failures {
-        let (files, option) = request.isBack ? ("new", "") : ("previous", " --back")
+        let files = request.isBack ? "new" : "previous"
         let failure = Failure(
             .failed,
             "the move did not finish, so the stack \(request.stack) stays stopped; no data is lost",
-            next: "run `\(swap.command)` again. To give up, restore the stack's \(files) files and run "
-                + "`trivet db move \(request.service) \(database)\(option)`"
+            next: "run `\(swap.command)` again. To give up, restore the stack's \(files) files and run \(wayBack)"
         )
         return Failures(all: causes(of: error) + [failure])
     }
@@ -141,21 +217,10 @@ package struct PostgresMove: Workflow {
         (error as? Failures)?.all ?? [Failure.of(error, while: "moving the data of \(request.service)")]
     }
 
-    private var outcome: String {
-        guard !request.isBack else {
-            return "the data is back in \(request.service); remove \(database) from the estate file"
-        }
-        return
-            "the data is now in \(database), and the volume of \(request.service) is kept. To go back, restore the stack's "
-            + "files and run `trivet db move \(request.service) \(database) --back`"
-    }
-
     private func warnAboutRoutes(on hosts: any OpenHosts) async {
-        guard let host = hosts.reachable.first, let routes = design.estate.stack(named: request.stack)?.routes else {
-            return
-        }
+        guard let host = hosts.reachable.first, let spec = design.estate.stack(named: request.stack) else { return }
         let follower = RouteFollower(asking: host, of: hosts, time: time)
-        for problem in await follower.problems(at: Set(routes.map(\.key.description)), report: { say($0) }) {
+        for problem in await follower.problems(at: Set(spec.routes.map(\.key.description)), report: { say($0) }) {
             say("note: \(problem)")
         }
     }
@@ -167,29 +232,6 @@ package struct PostgresMove: Workflow {
             return sessions.contains { $0.database == database } ? .done(()) : .waiting(nil)
         } late: { _ in
             say("note: no service has connected to \(database) yet, so open the application and check that it works")
-        }
-    }
-
-    private func deployment(on hosts: any OpenHosts, in context: OperationContext, allowsRemovals: Bool) -> ApplyRun {
-        ApplyRun(
-            context: context,
-            intent: design,
-            sessions: hosts,
-            timeout: timeout,
-            needsOnlyOneHost: true,
-            allowsRemovals: allowsRemovals
-        )
-    }
-
-    /// - Parameter seconds: how long the container's server may take to start.
-    private func copy(on hosts: any OpenHosts, within seconds: Int = 0) async throws -> PostgresCopy {
-        let deadline = time.now() + .seconds(seconds)
-        while true {
-            do {
-                return try await PostgresCopy(request, database: database, of: access, through: hosts)
-            } catch let failure as Failure where failure.kind == .refused && time.now() < deadline {
-                try await time.sleep(.seconds(2))
-            }
         }
     }
 }

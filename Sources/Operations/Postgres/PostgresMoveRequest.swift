@@ -30,11 +30,18 @@ package struct PostgresMoveRequest: Sendable {
 
     var stack: String { service.bytes(before: "_") }
 
+    var reversed: Self {
+        Self(service: service, database: database, containerDatabase: containerDatabase, isBack: !isBack)
+    }
+
     /// Returns the estate's database, once the stack's files are ready for the move.
     func database(of files: Stack, in estate: Estate) throws -> String {
         let faults = faults(in: files, estate: estate)
         guard faults.isEmpty else { throw Failures(all: faults) }
-        let used = files.databases(in: estate).filter { $0.kind == .postgres }.map(\.name)
+        // The files from before a move may use another database, so only the namesake is a safe guess for them.
+        let used = files.databases(in: estate).filter { $0.kind == .postgres && (!isBack || $0.name == stack) }.map(
+            \.name
+        )
         guard let name = database ?? (used.count == 1 ? used.first : nil) else {
             let what = "the files of the stack \(stack) do not tell which of the estate's databases is meant"
             throw Failure(.invalid, what, next: "trivet db move \(service) DATABASE\(isBack ? " --back" : "")")
@@ -73,11 +80,31 @@ package struct PostgresMoveRequest: Sendable {
         return (hasService ? [leftover] : []) + (isRedirected ? [] : [undirected])
     }
 
+    func command(for database: String) -> String {
+        let options = (containerDatabase.map { ["--name", $0] } ?? []) + (isBack ? ["--back"] : [])
+        return (["trivet db move", service, database] + options.map(Quote.shell)).joined(separator: " ")
+    }
+
+    /// Returns the services to stop. It refuses a stack that could keep writing, or keep no record of the move.
+    ///
+    /// - Parameter deployed: the stack's services in the Swarm, without its jobs.
+    func clients(among deployed: [ServiceChange.Service]) throws -> [String] {
+        let clients = deployed.filter { $0.name != service }
+        if let global = clients.first(where: { $0.replicas == nil }) {
+            let what = "\(global.name) is a global service, which cannot be stopped while the data moves"
+            throw Failure(.refused, what, next: "deploy the stack without it first, and add it again after the move")
+        }
+        guard !clients.isEmpty else {
+            let next = "pause the database's clients, and copy it with `trivet db load`"
+            throw Failure(.refused, "the Swarm has no application in the stack \(stack)", next: next)
+        }
+        return clients.map(\.name)
+    }
+
     /// Returns the record that keeps the stack stopped until the move has finished.
     func swap(of database: String) -> PendingSwap {
         var swap = PendingSwap.rollback(of: "the data of \(service)", items: [], stacks: [stack])
-        let options = (containerDatabase.map { ["--name", $0] } ?? []) + (isBack ? ["--back"] : [])
-        swap.restoreCommand = (["trivet db move", service, database] + options.map(Quote.shell)).joined(separator: " ")
+        swap.restoreCommand = command(for: database)
         swap.move = isBack ? .back : .toEstate
         return swap
     }

@@ -10,13 +10,6 @@ extension PostgresDriver {
         try await awaitServer(on: host)
         if goal.estate.backup != nil { try await backUp(client.filledDatabases(), through: host) }
         try await convert(on: host, from: old, to: new)
-        try await changeEtcd(through: host) { try await $0.deleteAllKeys() }
-        try await configure(isStrict: false, through: host)
-        try await run(
-            PostgresCommands.switchVersion(from: old, to: new),
-            on: host,
-            "switching to the converted data failed"
-        )
         try await run(PostgresCommands.startPatroni(version: new), on: host, "starting Patroni failed")
         try await awaitServer(on: host)
         await work.report("collecting the statistics for query plans, which an upgrade does not keep")
@@ -33,10 +26,20 @@ extension PostgresDriver {
         let next = "correct that, and apply again: see docs/guides/postgres.md#grow-and-upgrade"
         await work.report("converting a copy of the data")
         try await work.hosts.run(PostgresCommands.convert(from: old, to: new), on: host, what, next: next)
-        do { try await adjustCopy(on: host) } catch let failure as Failure {
+        do {
+            try await adjustCopy(on: host)
+            try await changeEtcd(through: host) { try await $0.deleteAllKeys() }
+            try await configure(isStrict: false, through: host)
+        } catch {
             try await run(PostgresCommands.giveUpCopy(from: old, to: new), on: host, "starting Patroni failed")
-            throw Failure(.refused, what, host: host, words: failure.words ?? failure.what, next: next)
+            let cause = Failure.of(error)
+            throw Failure(cause.kind, what, host: host, words: cause.words ?? cause.what, next: next)
         }
+        try await run(
+            PostgresCommands.switchVersion(from: old, to: new),
+            on: host,
+            "switching to the converted data failed"
+        )
     }
 
     /// Does the work that `pg_upgrade` leaves to the operator, before any application uses the copy.

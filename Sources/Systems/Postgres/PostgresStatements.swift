@@ -35,7 +35,8 @@ package enum PostgresStatements {
           EXCEPT SELECT classid, objid FROM pg_depend WHERE deptype = 'e'));
         """
     /// Prints one number for each table.
-    static let rowCounts = "SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) \(ownTables) \\gexec"
+    static let rowCounts =
+        "SET statement_timeout = 0; SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) \(ownTables) \\gexec"
     static let unloggedTables = "SELECT oid::regclass \(ownTables) AND relpersistence = 'u' ORDER BY 1;"
     static let emptyCommit = "SELECT pg_logical_emit_message(true, 'trivet', '');"
     static let extensions = "SELECT extname FROM pg_extension;"

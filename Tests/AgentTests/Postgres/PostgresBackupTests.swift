@@ -86,9 +86,8 @@ import Testing
                 """
             try await estate.server.sql(application, in: "forum", as: "forum")
             #expect(try await estate.run(.save(Self.forum)).problem == nil)
-            #expect(
-                try await estate.restore(as: "copy").warnings?.first?.contains("public.inverse is not filled") == true
-            )
+            let warnings = try await estate.restore(as: "copy").warnings?.joined() ?? ""
+            #expect(warnings.contains("public.inverse is not filled") && warnings.contains("VIEW public.total"))
             #expect(try await estate.server.sql("TABLE total;", in: "copy", as: "forum") == ["0"])
         }
     }
@@ -104,7 +103,7 @@ import Testing
             _ = try await writer
             #expect(saved.problem == nil)
             #expect(try await estate.server.sql("TABLE pg_replication_slots;") == [])
-            #expect(try await estate.run(.prove(base)).words.contains("restored forum with all changes"))
+            #expect(try await estate.run(.prove(base)).words.contains("with all changes"))
 
             let segment = "$(psql -XAtc 'SELECT pg_walfile_name(pg_current_wal_insert_lsn())')"
             let gap = "lost=\(segment); while [ -e data/pg_wal/$lost ]; do \(round); done; rm archive/$lost.zst"

@@ -16,7 +16,7 @@ struct PostgresCopyTests {
         CREATE TABLE posts (id serial, body text); INSERT INTO posts (body) VALUES ('Grüße'); CREATE TABLE "a|%s
         b" ();
         CREATE TABLE hidden AS SELECT 1 AS n; ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
-        SELECT lo_from_bytea(0, 'picture');
+        SELECT lo_from_bytea(0, 'picture'); RESET SESSION AUTHORIZATION; CREATE ROLE reader; GRANT SELECT ON posts TO reader;
         """#
 
     @Test func `a database goes from a container to the estate, and returns with its new rows to its old owner`()
@@ -25,7 +25,7 @@ struct PostgresCopyTests {
         try await withServers { box, container, estate in
             try await box.sql(Self.application, in: "postgres")
             let all = try await container.databases()
-            let source = try ContainerDatabase.chosen(among: all, named: nil, for: "forum")
+            let source = try ContainerDatabase.chosen(among: all, named: nil)
             let remarks = source.differences(from: PostgresCluster.Database(owner: "forum"), among: all).joined()
             for words in ["not as: oc admin", "work_mem", "public.hidden", "locale changes from C"] {
                 #expect(remarks.contains(words))
@@ -49,6 +49,7 @@ struct PostgresCopyTests {
             let asOwner =
                 #"SET SESSION AUTHORIZATION "oc admin"; INSERT INTO posts (body) VALUES ('back'); TABLE posts;"#
             #expect(try await box.sql(asOwner, in: "postgres") == ["1|Grüße", "2|new", "3|back"])
+            #expect(try await box.sql("SET ROLE reader; SELECT count(*) FROM posts;", in: "postgres") == ["3"])
         }
     }
 
@@ -72,13 +73,23 @@ struct PostgresCopyTests {
         }
     }
 
-    @Test func `of several databases, only a named one or the namesake is chosen`() throws {
+    @Test func `a move that would end the row security between tenants is refused`() async throws {
+        try await withServers { box, container, _ in
+            try await box.sql("CREATE TABLE notes (); ALTER TABLE notes ENABLE ROW LEVEL SECURITY;", in: "postgres")
+            try await container.databases()[0].expectMovable()
+            try await box.sql("CREATE ROLE app LOGIN;", in: "postgres")
+            let refusal = await #expect(throws: Failure.self) { try await container.databases()[0].expectMovable() }
+            #expect(refusal?.what.contains("public.notes") == true)
+        }
+    }
+
+    @Test func `of several databases, only a named one is chosen`() throws {
         let all = [ContainerDatabase(name: "postgres", isEmpty: true), .init(name: "wiki"), .init(name: "shop")]
-        #expect(try ContainerDatabase.chosen(among: all, named: nil, for: "wiki").name == "wiki")
-        #expect(try ContainerDatabase.chosen(among: all, named: "shop", for: "wiki").name == "shop")
-        #expect(throws: Failure.self) { try ContainerDatabase.chosen(among: all, named: nil, for: "forum") }
+        #expect(try ContainerDatabase.chosen(among: all.dropLast(), named: nil).name == "wiki")
+        #expect(try ContainerDatabase.chosen(among: all, named: "shop").name == "shop")
+        #expect(throws: Failure.self) { try ContainerDatabase.chosen(among: all, named: nil) }
         #expect(throws: Failure.self) {
-            try ContainerDatabase.chosen(among: all, named: "postgres", for: "wiki").expectData()
+            try ContainerDatabase.chosen(among: all, named: "postgres").expectMovable()
         }
         #expect(all[1].differences(from: .init(owner: "wiki"), among: all).first?.hasSuffix("volume: shop") == true)
     }

@@ -165,6 +165,12 @@ postgres_dump_one() {
 # postgres_load_as ROLE DATABASE
 postgres_load_as() { { echo "SET SESSION AUTHORIZATION $(postgres_name "$1");" && cat; } | postgres_sql_in "$2" > /dev/null; }
 
+# postgres_copy_rights FROM TO: repeats a database's grants in another, as far as that has the same objects.
+postgres_copy_rights() {
+    schema=$(pg_dump -w -d "$(postgres_address "$1")" --schema-only) || return
+    printf '%s\n' "$schema" | sed -nE '/^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) [^;]*;$/p' | psql -X -w -q -d "$2" 2> /dev/null
+}
+
 # ---- Swapping
 
 # postgres_renames FROM TO ALLOW: prints the statements that rename a database if it exists, and allow or refuse its
