@@ -1,17 +1,19 @@
 """The lab with PostgreSQL, and the clients that note its acknowledged rows."""
 
 import json
+import os
 import re
 import subprocess
 import tempfile
 import time
-from itertools import pairwise
+from itertools import count, pairwise
 from types import TracebackType
 
 from full_size.labs import HOSTS, LABS, PROJECT, TRIVET
 from full_size.processes import Failure, retry, run, say
 
 PASSWORD = "bench"
+MEMBER_CERTIFICATE = "PGSSLCERT=/etc/trivet/postgres/cert.pem PGSSLKEY=/etc/trivet/postgres/key.pem"
 SETTINGS = "monitoring: off\npostgres: { databases: { forum: { password: !secret forum-db } } }\n"
 
 
@@ -30,9 +32,12 @@ class PostgresLab:
     def on(self, host: str, script: str) -> str:
         return run([TRIVET, "lab", "shell", "--name", self.name, host, "--", "sh", "-ec", script])
 
-    def in_network(self, host: str, *words: str) -> list[str]:
+    def network(self, host: str) -> str:
         number = json.loads((self.directory / "lab.json").read_text())["number"]
-        return ["ip", "netns", "exec", f"tl{number}-{host}", *words]
+        return f"tl{number}-{host}"
+
+    def in_network(self, host: str, *words: str) -> list[str]:
+        return ["ip", "netns", "exec", self.network(host), *words]
 
     def address(self, host: str) -> str:
         return str(re.findall(rf"{host}: .*address: ([0-9.]+)", self.estate.read_text())[0])
@@ -74,12 +79,15 @@ class Ledgers:
         self.lab = lab
         lab.sql("DROP TABLE IF EXISTS ledger; CREATE TABLE ledger (number bigint PRIMARY KEY);")
         self.directory = tempfile.TemporaryDirectory()
-        self.clients = [self.start(host, index * 10**9, seconds) for index, host in enumerate(HOSTS)]
+        self.seconds = seconds
+        self.first_numbers = count(0, 10**9)
+        self.clients = {host: self.start(host) for host in HOSTS}
 
-    def start(self, host: str, first: int, seconds: int) -> subprocess.Popen[bytes]:
+    def start(self, host: str) -> subprocess.Popen[bytes]:
         client = ["env", f"PGPASSWORD={PASSWORD}", str(PROJECT / "Tests/Drills/clients/postgres-ledger")]
-        with open(f"{self.directory.name}/{host}", "w") as output:
-            return subprocess.Popen(self.lab.in_network(host, *client, str(first), str(seconds)), stdout=output)
+        words = self.lab.in_network(host, *client, str(next(self.first_numbers)), str(self.seconds))
+        with open(f"{self.directory.name}/{host}", "a") as output:
+            return subprocess.Popen(words, stdout=output)
 
     def entries(self, host: str) -> list[tuple[str, float]]:
         with open(f"{self.directory.name}/{host}") as lines:
@@ -95,6 +103,12 @@ class Ledgers:
 
     def await_commits(self, hosts: list[str], seconds: int = 120) -> None:
         """Waits until each of these hosts' clients has had a hundred further commits."""
+        for host in hosts:
+            # A host that has lost power returns with a new network.
+            if not os.path.samefile(f"/proc/{self.clients[host].pid}/ns/net", f"/run/netns/{self.lab.network(host)}"):
+                self.clients[host].terminate()
+                self.clients[host].wait()
+                self.clients[host] = self.start(host)
         goals = {host: len(self.entries(host)) + 100 for host in hosts}
         end = time.monotonic() + seconds
         while any(len(self.entries(host)) < goal for host, goal in goals.items()):
@@ -106,7 +120,7 @@ class Ledgers:
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, trace: TracebackType | None) -> None:
-        for client in self.clients:
+        for client in self.clients.values():
             client.terminate()
             client.wait()
         acknowledged = {number for host in HOSTS for number, _ in self.entries(host)}

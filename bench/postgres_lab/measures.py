@@ -9,7 +9,7 @@ import time
 from full_size.labs import HOSTS
 from full_size.processes import say
 
-from .lab import PASSWORD, Ledgers, PostgresLab
+from .lab import MEMBER_CERTIFICATE, PASSWORD, Ledgers, PostgresLab
 
 OUTAGES = ["primary", "alone", "standby", "switchover"]
 LEAVE = "curl -sf --unix-socket /run/trivet/agent.sock -d '{}' http://localhost/v1/postgres/leave"
@@ -61,9 +61,8 @@ def pgbench(lab: PostgresLab, runs: int) -> None:
     primary = lab.await_health()
     client = next(host for host in HOSTS if host != primary)
     router = f"PGHOST=10.77.255.1 PGUSER=forum PGPASSWORD={PASSWORD}"
-    certificate = "PGSSLCERT=/etc/trivet/postgres/cert.pem PGSSLKEY=/etc/trivet/postgres/key.pem"
     logins = {
-        "HAProxy": f"PGHOST=127.0.0.1 PGPORT=6432 PGUSER=forum {certificate}",
+        "HAProxy": f"PGHOST=127.0.0.1 PGPORT=6432 PGUSER=forum {MEMBER_CERTIFICATE}",
         "router": f"{router} PGSSLMODE=disable",
         "router, TLS to the client": f"{router} PGSSLMODE=require",
         "files on CephFS": "PGHOST=127.0.0.1 PGPORT=7432 PGUSER=postgres PGDATABASE=postgres",
