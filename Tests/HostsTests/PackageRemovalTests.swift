@@ -27,6 +27,12 @@ struct PackageRemovalTests {
         #expect(replacing == Apt.install(["docker.io"]))
     }
 
+    @Test func `a library may be replaced by its renamed successor in Debian 13`() async throws {
+        let renaming =
+            "Remv libfyba0 [4.1.1-8] [libgdal32:amd64 ]\nInst libfyba0t64 (4.1.1-11 Debian:13/stable [amd64])\n"
+        #expect(try await installation(after: renaming) == Apt.install(["docker.io"]))
+    }
+
     @Test func `the plan names a time service that chrony replaces`() {
         let packages = Packages("base", ["chrony", "zstd"], replacing: ["chrony": ["ntpsec", "systemd-timesyncd"]])
         let observed = Packages.Observed(installed: ["systemd-timesyncd": "257"], held: [])

@@ -48,9 +48,10 @@ extension Packages: BatchObservedResource {
     ) async throws -> CommandResult {
         let simulation = try await run(Apt.simulate(names))
         guard simulation.succeeded else { return simulation }
-        let removals = Apt.removals(in: simulation)
-        let unplanned = removals.filter { !allowed.contains($0) }
+        let unplanned = Apt.removals(in: simulation).filter { !allowed.contains($0) }
         guard unplanned.isEmpty else { throw Apt.refusal(toRemove: unplanned, for: names) }
-        return try await run(Apt.install(names, options: removals.isEmpty ? ["--no-remove"] : []))
+        return try await run(
+            Apt.install(names, options: Apt.allRemovals(in: simulation).isEmpty ? ["--no-remove"] : [])
+        )
     }
 }

@@ -26,9 +26,20 @@ package enum Apt {
     }
 
     /// The packages that a simulation would remove, from lines such as `Remv docker-ce [5:29.0.0]`.
+    ///
+    /// Debian 13 has renamed many libraries with the suffix `t64`. Replacing one with its successor loses nothing.
     package static func removals(in simulation: CommandResult) -> [String] {
-        simulation.lines.filter { $0.hasPrefix("Remv ") || $0.hasPrefix("Purg ") }
-            .compactMap { line in line.split(separator: " ").dropFirst().first.map(String.init) }.sorted()
+        let installed = packages(in: simulation, after: ["Inst"])
+        return allRemovals(in: simulation).filter { !installed.contains("\($0)t64") }
+    }
+
+    package static func allRemovals(in simulation: CommandResult) -> [String] {
+        packages(in: simulation, after: ["Remv", "Purg"])
+    }
+
+    private static func packages(in simulation: CommandResult, after verbs: [Substring]) -> [String] {
+        simulation.lines.map { $0.split(separator: " ") }.filter { $0.count > 1 && verbs.contains($0[0]) }
+            .map { String($0[1]) }.sorted()
     }
 
     package static func refusal(toRemove removed: [String], for installed: [String]) -> Failure {
