@@ -59,18 +59,14 @@ extension PostgresDriver {
     private func backUp(_ databases: [String], through host: String) async throws {
         let items = databases.map { BackupItem(.postgres, $0) }
         let requests = try await work.hosts.ask(BackupsAPI.request, items, of: [host])
-        try await wait(for: "the backups of PostgreSQL", within: .seconds(300)) {
+        let next = "see `trivet backup`, then run `trivet apply` again"
+        try await wait(for: "the backups of PostgreSQL", within: .seconds(300), next: next) {
             let backups = try await work.hosts.ask(BackupsAPI.estate, of: [host])
             let missing = requests.filter { (backups.saved($0.item) ?? .distantPast) < $0.since }
             for request in missing {
                 guard let failed = backups.failure(of: request.item), failed.began >= request.since else { continue }
                 let what = "PostgreSQL was not upgraded, because the backup of \(request.item.name) failed"
-                throw Failure(
-                    .failed,
-                    what,
-                    words: failed.problem,
-                    next: "see `trivet backup`, then run `trivet apply` again"
-                )
+                throw Failure(.failed, what, words: failed.problem, next: next)
             }
             let isRunning = backups.records.contains(where: \.isRunning)
             return missing.first.map { .waiting("the backup of \($0.item.name)", isMoving: isRunning) } ?? .done(())

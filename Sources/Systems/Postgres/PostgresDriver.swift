@@ -108,7 +108,12 @@ package struct PostgresDriver: Sendable {
         return servers.values.first(where: \.isPrimary)?.synchronousStandbys.contains(host) ?? true
     }
 
-    func wait(for subject: String, within timeout: Duration, until check: () async throws -> PollResult<Void>)
+    func wait(
+        for subject: String,
+        within timeout: Duration,
+        next: String = hint,
+        until check: () async throws -> PollResult<Void>
+    )
         async throws
     {
         try await work.time.poll(
@@ -125,7 +130,7 @@ package struct PostgresDriver: Sendable {
             }
             return try await check()
         } late: { awaited in
-            throw Failure(.timeout, "timed out waiting for \(awaited.isEmpty ? subject : awaited)", next: Self.hint)
+            throw Failure(.timeout, "timed out waiting for \(awaited.isEmpty ? subject : awaited)", next: next)
         }
     }
 
