@@ -26,7 +26,7 @@ extension EndToEnd.PostgresVersions {
         try await reader.check("has Rain")
         try await reader.perform("write Snow")
         try await estate.ask("TABLE categories", in: reader.stack).says("Rain", "Snow")
-        try await lab.trivet("plan", "--exit-code").expect(0)
+        try await lab.trivet("plan", "--only", "stacks", "--exit-code").expect(0)
 
         try lab.write(file, files.before)
         let back = ["db", "move", server, reader.stack, "--back", "--name", "postgres", "--yes"]

@@ -8,8 +8,7 @@ extension EndToEnd.Postgres {
     @Test func `one member serves its databases, and grows to three without a restart`() async throws {
         let estate = try await PostgresEstate.up()
         let lab = estate.lab
-        try await estate.ask("CREATE TABLE ledger (number bigint PRIMARY KEY); SELECT '[1,2]'::vector <-> '[1,5]'")
-            .says("3")
+        try await estate.ask("SELECT '[1,2]'::vector <-> '[1,5]'").says("3")
         let started = try await estate.ask("SELECT pg_postmaster_start_time()").output
         try await estate.ledger(on: "kestrel") {
             try lab.edit("trivet.yaml", "  members: 1\n", "")

@@ -22,7 +22,7 @@ extension EndToEnd.PostgresVersions {
 
     @Test func `a server goes from Debian 12 to 13, and takes its databases from version 15 to 17`() async throws {
         let lab = try await Labs.up(Labs.older, "--hosts", "1", "--release", "bookworm")
-        let extensions = "[earthdistance, pg_stat_statements]"
+        let extensions = "[earthdistance, pg_stat_statements, postgis, unaccent]"
         try lab.append(
             "monitoring: off\npostgres: { databases: { forum: { password: !secret db, extensions: \(extensions) } } }\n"
         )
@@ -50,15 +50,18 @@ extension EndToEnd.PostgresVersions {
             #expect(try await ask("SELECT pg_postmaster_start_time()") == started)
 
             _ = try await ask("DROP TABLE languages; INSERT INTO words VALUES ('Öl')")
+            try await lab.trivet("apply", "--yes", timeout: 900).expect(1).says("keeps running", "function \"plain\"")
+            _ = try await ask("ALTER FUNCTION plain SET search_path = public")
             try await lab.succeed("apply", "--yes").says("upgrade PostgreSQL from 15 to 17")
             try await lab.succeed("host", "resume", "kestrel")
             #expect(try await ask("SHOW server_version").hasPrefix("17."))
             #expect(try await ask("SELECT string_agg(word, ' ' ORDER BY word) FROM words") == "Ähre Öl Zug")
             #expect(try await ask("SELECT count(shared_blk_read_time) > 0 FROM pg_stat_statements") == "t")
             #expect(try await ask(index) != oldIndex)
+            #expect(try await ask("SELECT ST_AsText(place) FROM words WHERE plain(word) = 'Ol'") == "POINT(1 2)")
             try await lab.becomesWell(within: .seconds(120))
             try await lab.trivet("plan", "--exit-code").expect(0)
-            try await lab.succeed("restore", "forum", "--as", "earlier")
+            try await lab.succeed("restore", "forum", "--as", "earlier", "--yes")
             try await lab.succeed("db", "shell", "earlier", input: "TABLE words").says("Öl")
         }
         try await Labs.down(Labs.older)
@@ -66,7 +69,9 @@ extension EndToEnd.PostgresVersions {
 
     private static let sortedWords = """
         CREATE COLLATION german (provider = icu, locale = 'de');
-        CREATE TABLE words (word text COLLATE german UNIQUE); INSERT INTO words VALUES ('Zug'), ('Ähre');
+        CREATE TABLE words (word text COLLATE german UNIQUE, place geometry DEFAULT ST_Point(1, 2));
+        CREATE FUNCTION plain(t text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT unaccent(t)';
+        CREATE INDEX ON words (plain(word)); INSERT INTO words VALUES ('Zug'), ('Ähre');
         """
 
     /// Follows the manual up to the second apply.

@@ -42,7 +42,9 @@ struct PostgresEstate {
         try await lab.succeed("secret", "set", "forum-db", input: password)
         try await lab.succeed("secret", "set", "wiki-db", input: "another-one")
         try await lab.trivet("apply", "--yes", timeout: 900).expect(0)
-        return try await PostgresEstate()
+        let estate = try await PostgresEstate()
+        try await estate.ask("CREATE TABLE ledger (number bigint PRIMARY KEY)")
+        return estate
     }
 
     @discardableResult
