@@ -69,6 +69,30 @@ extension EndToEnd.Access {
         }
     }
 
+    @Test func `commands share one login until the host changes its key or loses power`() async throws {
+        try await withServer { lab in
+            let login = { try await lab.succeed("host", "shell", "kestrel", "--", "printenv", "SSH_CONNECTION").output }
+            #expect(try await login() != login())
+            try lab.edit("ssh_config", "ControlMaster no", "")
+            #expect(try await login() == login())
+
+            let key = "/etc/ssh/ssh_host_ed25519_key"
+            try await lab.output(
+                on: "kestrel",
+                "rm \(key)*; ssh-keygen -q -t ed25519 -N '' -f \(key); systemctl restart ssh"
+            )
+            try await lab.trivet("plan", "--only", "base").expect(1).says("not the one that is pinned")
+            try await lab.succeed("trust", "kestrel", "--replace", "--yes")
+            try await lab.succeed("plan", "--only", "base")
+            let beforeLoss = try await login()
+            try await lab.lab("kill", "kestrel")
+            try await lab.lab("start", "kestrel")
+            #expect(try await login() != beforeLoss)
+            try await lab.lab("kill", "kestrel")
+            try await lab.trivet("plan", "--only", "base").expect(1).says("check that the host is running")
+        }
+    }
+
     /// The operator's first connection comes from one address, and all later ones from another, as behind some NAT gateways.
     private func lockOutLaterConnections(_ lab: TestLab) async throws {
         let other = "198.18.\(lab.number).253"
@@ -76,7 +100,9 @@ extension EndToEnd.Access {
         try lab.edit("trivet.yaml", "admin: [\(lab.internet)]", "admin: [\(lab.internet), \(other)]")
         try await lab.trivet("apply", "--yes", "--only", "firewall").expect(0)
         try lab.edit("trivet.yaml", ", \(other)]", "]")
-        try prepend("Match exec \"! mkdir \(lab.directory)/first 2> /dev/null\"\n  BindAddress \(other)", to: lab)
+        // Trivet runs `ssh` once to read its settings, and once for the first connection.
+        let isEarly = ["query", "first"].map { "mkdir \(lab.directory)/\($0) 2> /dev/null" }.joined(separator: " || ")
+        try prepend("Match !exec \"\(isEarly)\"\n  BindAddress \(other)", to: lab)
     }
 
     @Test func `firewall rules that block new connections are rolled back`() async throws {

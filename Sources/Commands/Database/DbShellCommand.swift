@@ -49,7 +49,11 @@ struct DbShellCommand: AsyncParsableCommand {
         let options = login + ["--default-character-set=utf8mb4"]
         let script = Command("mariadb", options + (database.map { [$0] } ?? [])).description
         try ProcessReplacement.become(
-            client.workspace.connector.command(for: place, script: "exec \(script)", terminal: Terminal.isInteractive)
+            await client.workspace.connector.sharedCommand(
+                for: place,
+                script: "exec \(script)",
+                terminal: Terminal.isInteractive
+            )
         )
     }
 

@@ -37,7 +37,8 @@ struct HostCommand: AsyncParsableCommand {
                 command.isEmpty
                 ? "exec \"${SHELL:-sh}\" -l" : "exec " + command.map(Quote.shell).joined(separator: " ")
             let interactive = Terminal.isForwarded
-            try ProcessReplacement.become(workspace.connector.command(for: host, script: script, terminal: interactive))
+            let shell = await workspace.connector.sharedCommand(for: host, script: script, terminal: interactive)
+            try ProcessReplacement.become(shell)
         }
     }
 }

@@ -43,7 +43,7 @@ struct ExecCommand: AsyncParsableCommand {
         let isInteractive = Terminal.isForwarded
         let script = program.command(isInteractive: isInteractive).description
         try ProcessReplacement.become(
-            workspace.connector.command(for: host, script: "exec \(script)", terminal: isInteractive)
+            await workspace.connector.sharedCommand(for: host, script: "exec \(script)", terminal: isInteractive)
         )
     }
 }

@@ -1,5 +1,6 @@
 import Escaping
 package import Estate
+import FoundationEssentials
 package import Planning
 import Timeouts
 
@@ -14,6 +15,8 @@ package struct Connector: Sendable {
     package var connectTimeout: Int
     /// The external addresses that the hosts' firewall admits (`network.admin`), or nil if they are unknown.
     package var admin: [String]?
+    /// The directory below which the sockets of open connections are.
+    var runtimeDirectory = ProcessInfo.processInfo.environment["XDG_RUNTIME_DIR"] ?? "/tmp"
 
     package init(directory: String, connectTimeout: Int = 5, admin: [String]? = nil) {
         self.directory = directory
@@ -27,9 +30,19 @@ package struct Connector: Sendable {
 
     /// The command that runs `script` as root on the host, in a POSIX shell.
     package func command(for host: Host, script: String, terminal: Bool = false) -> Command {
+        command(for: host, script: script, terminal: terminal, settings: [])
+    }
+
+    /// The same command over a connection that stays open for the next few minutes. It must be started right away.
+    package func sharedCommand(for host: Host, script: String, terminal: Bool = false) async -> Command {
+        let settings = await SharedConnection(to: host.ssh, by: self)?.settings() ?? []
+        return command(for: host, script: script, terminal: terminal, settings: settings)
+    }
+
+    private func command(for host: Host, script: String, terminal: Bool, settings: [String]) -> Command {
         let asRoot = Self.asRoot(script)
         guard host.ssh != .local else { return Command("sh", ["-c", asRoot]) }
-        return ssh(to: host.ssh, terminal: terminal, running: "sh -c \(Quote.shell(asRoot))")
+        return ssh(to: host.ssh, settings: settings, terminal: terminal, running: "sh -c \(Quote.shell(asRoot))")
     }
 
     /// Logs in over a new TCP connection, even where the operator's configuration shares connections.
@@ -37,9 +50,12 @@ package struct Connector: Sendable {
 
     /// The operator's SSH configuration with connection sharing turned off. Unlike a command-line option, a
     /// configuration file also applies to jump hosts.
-    var unsharedConfiguration: String {
-        let files = configuration.map { [$0] } ?? ["~/.ssh/config", "/etc/ssh/ssh_config"]
-        return "ControlPath none\n" + files.map { "Include \(Quote.sshOption($0))\n" }.joined()
+    var unsharedConfiguration: String { "ControlPath none\n" + includedConfiguration }
+
+    /// The lines that include the operator's SSH configuration in another.
+    var includedConfiguration: String {
+        let files = configuration.map { [HostFile.followed($0)] } ?? ["~/.ssh/config", "/etc/ssh/ssh_config"]
+        return files.map { "Include \(Quote.sshOption($0))\n" }.joined()
     }
 
     /// Connects as a session would, writes the server's host key into `file`, and leaves without logging in.
@@ -68,7 +84,7 @@ package struct Connector: Sendable {
     ///
     /// - Parameter settings: SSH options that override Trivet's defaults. They go first, because OpenSSH uses the first
     ///   value of each option.
-    private func ssh(to target: SSHTarget, settings: [String] = [], terminal: Bool = false, running command: String)
+    func ssh(to target: SSHTarget, settings: [String] = [], terminal: Bool = false, running command: String)
         -> Command
     {
         let options = settings.flatMap { ["-o", $0] } + options(terminal: terminal)
@@ -86,10 +102,14 @@ package struct Connector: Sendable {
         return Command("ssh", own + closed + options(terminal: false) + ["--", login, "sh -c \(Quote.shell(script))"])
     }
 
+    func timeoutSetting(less seconds: Int = 0) -> String {
+        "ConnectTimeout=\(max(1, connectTimeout - seconds) * TimeoutFactor.current)"
+    }
+
     private func options(terminal: Bool) -> [String] {
         let factor = TimeoutFactor.current
         let settings = [
-            "BatchMode=yes", "ConnectTimeout=\(connectTimeout * factor)", "ServerAliveInterval=5",
+            "BatchMode=yes", timeoutSetting(), "ServerAliveInterval=5",
             "ServerAliveCountMax=\(3 * factor)",
             "StrictHostKeyChecking=yes", "UserKnownHostsFile=\(Quote.sshOption(knownHosts))",
             "GlobalKnownHostsFile=none",

@@ -140,7 +140,7 @@ package final class HostSession: Sendable {
     private func connect() async throws {
         var digests: [Processor: String] = [:]
         for processor in programs.processors { digests[processor] = try programs.digest(for: processor) }
-        let command = connector.command(for: host, script: Bootstrap.script(digests: digests))
+        let command = await connector.sharedCommand(for: host, script: Bootstrap.script(digests: digests))
         var options = PlatformOptions()
         // Give ssh its own process group, so that Ctrl-C reaches only Trivet.
         options.processGroupID = 0
@@ -174,6 +174,8 @@ package final class HostSession: Sendable {
             }
         }
         if let failure = result.closureResult { throw failure }
+        // The client of a shared connection ends without a message when that connection breaks.
+        if result.terminationStatus == .exited(255), facts != nil, sshOutput.text.isEmpty { throw lost }
         // Status 0 without a handshake is an error too. Some servers only print a message and exit.
         if case .exited(let status) = result.terminationStatus, status != 0 || facts == nil {
             throw SSHFailure.explain(sshOutput.text, status: status, host: host, connector: connector)

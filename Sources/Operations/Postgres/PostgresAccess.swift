@@ -108,7 +108,7 @@ package struct PostgresAccess: Workflow {
             user: role,
             isInteractive: true
         )
-        return workspace.connector.command(for: host, script: "exec \(psql)", terminal: terminal)
+        return await workspace.connector.sharedCommand(for: host, script: "exec \(psql)", terminal: terminal)
     }
 
     private func owner(of database: String?) async throws -> String {

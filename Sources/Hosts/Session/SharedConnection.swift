@@ -1,0 +1,82 @@
+import Escaping
+import Estate
+import FoundationEssentials
+import Glibc
+import Planning
+
+/// An SSH connection that stays open after a command, so that the next one needs no login.
+/// See docs/internals/apply.md, "SSH connections and timeouts".
+struct SharedConnection: Sendable {
+    private static let idleSeconds = 300
+    /// The time that an open connection gets to respond. A new login then waits that much less.
+    private static let probeSeconds = 1
+    /// The longest path of a Unix socket, less the suffix that OpenSSH adds while it creates one.
+    private static let longestPath = 90
+
+    private let connector: Connector
+    private let target: SSHTarget
+    private let pinnedKeys: String
+    let socket: String
+
+    /// Returns nil if the host needs no SSH, or if this user has no private place for the socket.
+    init?(to target: SSHTarget, by connector: Connector) {
+        guard target != .local, let directory = Self.privateDirectory(in: connector.runtimeDirectory) else {
+            return nil
+        }
+        pinnedKeys = HostFile.text(connector.knownHosts) ?? ""
+        let configuration = HostFile.text(connector.configuration ?? "\(URL.homeDirectory.path)/.ssh/config") ?? ""
+        let identity = [HostFile.followed(connector.directory), "\(target)", pinnedKeys, configuration]
+        socket = "\(directory)/\(Digest.sha256(identity.joined(separator: "\0")).prefix(24))"
+        guard socket.utf8.count <= Self.longestPath, !socket.containsByte(of: "%$") else { return nil }
+        self.connector = connector
+        self.target = target
+    }
+
+    /// Returns the SSH settings that use the connection, or that open it with the next login.
+    func settings() async -> [String] {
+        guard HostFile.exists(socket) else { return await isLeftToTrivet() ? opening : [] }
+        let start = ContinuousClock.now
+        guard await !isUsable() else { return using }
+        if !Task.isCancelled { await close() }
+        let hasWaited = start.duration(to: .now) >= .seconds(Self.probeSeconds)
+        return opening + (hasWaited ? [connector.timeoutSetting(less: Self.probeSeconds)] : [])
+    }
+
+    private var path: String { "ControlPath=\(Quote.sshOption(socket))" }
+    private var using: [String] { ["ControlMaster=no", path] }
+    private var opening: [String] { ["ControlMaster=auto", path, "ControlPersist=\(Self.idleSeconds)"] }
+
+    /// Whether the host responds at once, and still has a pinned key. The proxy command keeps `ssh` from logging in.
+    private func isUsable() async -> Bool {
+        let listing = "cat /etc/ssh/ssh_host_*_key.pub"
+        var probe = connector.ssh(to: target, settings: using + ["ProxyCommand=false"], running: listing)
+        probe.timeout = Double(Self.probeSeconds)
+        let keys = ((try? await Shell.run(probe))?.lines ?? []).map { $0.splitBytes(at: " ").prefix(2) }
+        return keys.contains { $0.count == 2 && pinnedKeys.containsBytes(" \($0.joined(separator: " "))") }
+    }
+
+    /// Other commands that are using the connection keep it until they end.
+    private func close() async {
+        _ = try? await Shell.run(Command("ssh", ["-F", "none", "-S", socket, "-O", "stop", "host"], timeout: 1))
+        try? HostFile.remove(socket)
+    }
+
+    /// Whether the operator's configuration neither shares connections to this host itself, nor forbids that. OpenSSH
+    /// takes the first value of each setting, so these defaults come through only then.
+    private func isLeftToTrivet() async -> Bool {
+        let defaults = ["controlmaster auto", "controlpath /trivet"]
+        let configuration = connector.includedConfiguration + defaults.map { "\($0)\n" }.joined()
+        let query = Command("ssh", ["-G", "-F", "/dev/stdin"] + target.arguments, input: configuration, timeout: 5)
+        let effective = (try? await Shell.run(query))?.lines ?? []
+        return defaults.allSatisfy(effective.contains)
+    }
+
+    /// Whoever can write to this directory could pose as a host, so it must be this user's alone.
+    private static func privateDirectory(in parent: String) -> String? {
+        let path = "\(parent)/trivet-ssh-\(geteuid())"
+        _ = unsafe mkdir(path, 0o700)
+        var status = stat()
+        guard unsafe lstat(path, &status) == 0, status.st_uid == geteuid() else { return nil }
+        return status.st_mode & (S_IFMT | 0o777) == S_IFDIR | 0o700 ? path : nil
+    }
+}

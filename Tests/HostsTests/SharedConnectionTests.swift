@@ -1,0 +1,47 @@
+import Estate
+import Planning
+import TestSupport
+import Testing
+
+@testable import Hosts
+
+@Suite(.patientTimeouts) struct SharedConnectionTests {
+    private static let target = SSHTarget.remote(user: "root", host: "kestrel.invalid", port: nil)
+
+    private func connection(_ estate: ScratchDirectory, to target: SSHTarget = target) -> SharedConnection? {
+        var connector = Connector(directory: estate.path)
+        connector.runtimeDirectory = "/tmp"
+        return SharedConnection(to: target, by: connector)
+    }
+
+    @Test(arguments: [
+        ("", true), ("Host other\n  ControlPath /tmp/own\n", true), ("ControlPath none\n", false),
+        ("Host *.invalid\n  ControlPath /tmp/own\n", false), ("ControlMaster no\n", false),
+    ])
+    func `the operator's own settings for sharing come first`(configuration: String, isShared: Bool) async throws {
+        let estate = try ScratchDirectory(["ssh_config": configuration])
+        let settings = try await #require(connection(estate)).settings()
+        #expect(settings.contains("ControlMaster=auto") == isShared)
+    }
+
+    @Test func `a connection belongs to one estate, login, set of pinned keys and configuration`() throws {
+        let (estate, other) = try (ScratchDirectory(["known_hosts": "a"]), ScratchDirectory(["known_hosts": "a"]))
+        let admin = SSHTarget.remote(user: "admin", host: "kestrel.invalid", port: nil)
+        var sockets = [connection(estate), connection(estate), connection(other), connection(estate, to: admin)]
+        for file in ["known_hosts", "ssh_config"] {
+            try estate.write([file: "# changed"])
+            sockets.append(connection(estate))
+        }
+        #expect(Set(sockets.compactMap { $0?.socket }).count == sockets.count - 1)
+    }
+
+    @Test func `no socket is put where another user could replace it`() async throws {
+        let parent = try await Shell.check(Command("mktemp", ["-d", "/tmp/t.XXXXXX"])).lines[0]
+        var connector = Connector(directory: "/nowhere")
+        connector.runtimeDirectory = parent
+        let socket = try #require(SharedConnection(to: Self.target, by: connector)).socket
+        try await Shell.check(Command("chmod", ["770", HostFile.parent(of: socket)]))
+        #expect(SharedConnection(to: Self.target, by: connector) == nil)
+        try await Shell.check(Command("rm", ["-r", parent]))
+    }
+}
