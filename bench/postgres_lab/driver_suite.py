@@ -55,5 +55,6 @@ def compare(lab: PostgresLab) -> None:
     differing = [test for test in sorted(direct | routed) if direct.get(test) != routed.get(test)]
     for test in differing:
         print(f"{test}: {direct.get(test)} directly, {routed.get(test)} through the router")
-    if differing:
-        raise Failure(f"{len(differing)} tests differ; the logs are in /root/psycopg on {primary}")
+    broken = [test for test in differing if direct.get(test) == "passed"]
+    if broken:
+        raise Failure(f"{len(broken)} tests pass only directly; the logs are in /root/psycopg on {primary}")

@@ -24,7 +24,7 @@ def catalogue(lab: PostgresLab, primary: str, chance: random.Random) -> dict[str
         return Fault(list(hosts), lambda: lab.control("kill", *hosts), lambda: lab.control("start", "--all"))
 
     def cut(*words: str) -> Fault:
-        return Fault([words[0]], lambda: lab.control("cut", *words), lambda: lab.control("heal", "--all"))
+        return Fault([words[-1]], lambda: lab.control("cut", *words), lambda: lab.control("heal", "--all"))
 
     def signal(unit: str, name: str) -> Callable[[], object]:
         return lambda: lab.on(primary, f"systemctl kill --kill-whom=all --signal={name} {unit} || true")
