@@ -88,7 +88,7 @@ struct MemberHealthCheck: Sendable {
             fleet.note(index, report, asked: asked, version: try await open.version())
         } catch {
             connection?.close()
-            connection = nil
+            (connection, full) = (nil, nil)
             fleet.note(index, silent: ConnectionErrorMessage.of(error))
         }
         return fleet.view.members[index].condition
@@ -104,7 +104,9 @@ struct MemberHealthCheck: Sendable {
             let status = MemberReport(rows: try await connection.ask(MemberReport.statusQuery, within: deadline))
             return MemberReport(values: full.report.values.merging(status.values) { $1 })
         }
-        let report = MemberReport(rows: try await connection.ask(MemberReport.question, within: deadline))
+        let report = MemberReport(
+            rows: try await connection.ask(MemberReport.question(after: full?.report), within: deadline)
+        )
         full = FullReport(report: report, received: .now)
         return report
     }

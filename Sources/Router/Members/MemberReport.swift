@@ -2,7 +2,7 @@
 struct MemberReport: Sendable, Equatable {
     var values: [String: String]
 
-    /// The query for the status variables, which change with each write. It is much cheaper than the full health check.
+    /// The query for the status variables, which change with each write. It is cheaper than the full health check.
     static let statusQuery = """
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME IN \
         ('WSREP_READY','WSREP_CLUSTER_STATUS','WSREP_LOCAL_STATE','WSREP_CLUSTER_STATE_UUID','WSREP_CLUSTER_CONF_ID',\
@@ -10,11 +10,23 @@ struct MemberReport: Sendable, Equatable {
         'WSREP_REPLICATED','WSREP_LOCAL_COMMITS','WSREP_OPEN_CONNECTIONS')
         """
 
-    static let question = """
-        \(statusQuery) UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \
+    private static let searchedVariables = """
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_VARIABLES WHERE VARIABLE_NAME IN \
         ('WSREP_DESYNC','WSREP_REJECT_QUERIES','WSREP_ON','WSREP_SST_DONOR_REJECTS_QUERIES')
         """
+    private static let namedVariables = """
+        SELECT 'wsrep_desync',IF(@@global.wsrep_desync,'ON','OFF') UNION ALL \
+        SELECT 'wsrep_reject_queries',@@global.wsrep_reject_queries UNION ALL \
+        SELECT 'wsrep_on',IF(@@global.wsrep_on,'ON','OFF') UNION ALL \
+        SELECT 'wsrep_sst_donor_rejects_queries',IF(@@global.wsrep_sst_donor_rejects_queries,'ON','OFF')
+        """
+
+    /// The query for a full health check. Searching the table of all variables takes as long as the rest, so Galera's
+    /// are read by name once the server has shown that it has them.
+    static func question(after previous: MemberReport?) -> String {
+        let variables = previous?.values["wsrep_on"] == nil ? searchedVariables : namedVariables
+        return "\(statusQuery) UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \(variables)"
+    }
 
     init(values: [String: String]) { self.values = values }
 
