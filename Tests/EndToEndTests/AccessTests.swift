@@ -72,8 +72,9 @@ extension EndToEnd.Access {
     @Test func `commands share one login until the host changes its key or loses power`() async throws {
         try await withServer { lab in
             let login = { try await lab.succeed("host", "shell", "kestrel", "--", "printenv", "SSH_CONNECTION").output }
+            try prepend("ControlPath none", to: lab)
             #expect(try await login() != login())
-            try lab.edit("ssh_config", "ControlMaster no", "")
+            try lab.edit("ssh_config", "ControlPath none", "")
             #expect(try await login() == login())
 
             let key = "/etc/ssh/ssh_host_ed25519_key"
@@ -102,7 +103,7 @@ extension EndToEnd.Access {
         try lab.edit("trivet.yaml", ", \(other)]", "]")
         // Trivet runs `ssh` once to read its settings, and once for the first connection.
         let isEarly = ["query", "first"].map { "mkdir \(lab.directory)/\($0) 2> /dev/null" }.joined(separator: " || ")
-        try prepend("Match !exec \"\(isEarly)\"\n  BindAddress \(other)", to: lab)
+        try prepend("ControlPath none\nMatch !exec \"\(isEarly)\"\n  BindAddress \(other)", to: lab)
     }
 
     @Test func `firewall rules that block new connections are rolled back`() async throws {

@@ -30,7 +30,6 @@ struct EstateCopy {
             User root
             IdentityFile \(key)
             IdentitiesOnly yes
-            ControlMaster no
             UserKnownHostsFile \(knownHosts)
 
         """
