@@ -35,6 +35,13 @@ import Testing
         #expect(Set(sockets.compactMap { $0?.socket }).count == sockets.count - 1)
     }
 
+    @Test func `a jump host's own error reaches the operator`() async throws {
+        let estate = try ScratchDirectory(["ssh_config": "Host *.invalid\n  ProxyJump 127.0.0.1:1\n"])
+        let (connector, host) = (Connector(directory: estate.path), Host(name: "k", ssh: Self.target, address: ""))
+        let words = try await Shell.run(connector.sharedCommand(for: host, script: "true")).errors
+        #expect(await SSHFailure.completing(words, host: host, connector: connector).contains("Connection refused"))
+    }
+
     @Test func `no socket is put where another user could replace it`() async throws {
         let parent = try await Shell.check(Command("mktemp", ["-d", "/tmp/t.XXXXXX"])).lines[0]
         var connector = Connector(directory: "/nowhere")

@@ -178,7 +178,11 @@ package final class HostSession: Sendable {
         if result.terminationStatus == .exited(255), facts != nil, sshOutput.text.isEmpty { throw lost }
         // Status 0 without a handshake is an error too. Some servers only print a message and exit.
         if case .exited(let status) = result.terminationStatus, status != 0 || facts == nil {
-            throw SSHFailure.explain(sshOutput.text, status: status, host: host, connector: connector)
+            var words = sshOutput.text
+            if status == 255, !Task.isCancelled {
+                words = await SSHFailure.completing(words, host: host, connector: connector)
+            }
+            throw SSHFailure.explain(words, status: status, host: host, connector: connector)
         }
         guard pending.withLock({ $0.isClosed }) else { throw lost }
     }

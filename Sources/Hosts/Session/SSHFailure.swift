@@ -53,6 +53,18 @@ package enum SSHFailure {
             && !words.contains(proxyEnded)
     }
 
+    /// Adds a jump host's own message to those of a failed login. `ssh` discards it while it opens a shared connection,
+    /// so the login is repeated, unless it has taken the whole timeout.
+    static func completing(_ words: String, host: Host, connector: Connector) async -> String {
+        let mayBeOfJumpHost =
+            words.isEmpty || [proxyEnded, "kex_exchange_identification"].contains { words.contains($0) }
+        guard mayBeOfJumpHost, !words.contains("timed out") else { return words }
+        guard let repeated = try? await Shell.run(connector.freshLogin(to: host)), !repeated.succeeded else {
+            return words
+        }
+        return repeated.errors
+    }
+
     static func noSudo(_ user: String, host: Host) -> Failure {
         Failure(
             .unreachable,
