@@ -38,7 +38,8 @@ extension EndToEnd.PostgresVersions {
         try await lab.succeed("apply", "--yes")
     }
 
-    /// As in many Compose files, the application uses the superuser and the database `postgres`.
+    /// Deploys Miniflux with a PostgreSQL container, and returns its Compose file for before and after the move. It logs
+    /// in as the superuser to the database `postgres`, as many applications do.
     private func deployReaderWithOwnServer(in lab: TestLab) async throws
         -> (AddedApplication, (before: String, after: String))
     {

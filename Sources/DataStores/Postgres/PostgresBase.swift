@@ -40,7 +40,7 @@ struct PostgresBase {
     /// Replays the log up to now, if this member's reaches back far enough, and counts the rows of all databases.
     func test() async throws {
         guard let latest = try await context.repository.snapshots(of: Self.item).first else {
-            throw JobFailure("there is no base backup")
+            throw JobFailure("PostgreSQL's files have not been backed up yet; run `trivet backup run pg-base`")
         }
         let hasLog = member.logStart.map { $0 <= latest.time } ?? false
         let moment = hasLog ? Date(timeIntervalSince1970: TaskClock.date.timeIntervalSince1970.rounded(.up)) : nil
@@ -80,7 +80,7 @@ struct PostgresBase {
                 causes.append(error.log)
             }
         }
-        let cause = causes.first ?? "there is no base backup from before that time"
+        let cause = causes.first ?? "the oldest backup of PostgreSQL's files is newer than that time"
         throw JobFailure(BackupCommands.Status.noChanges, cause)
     }
 

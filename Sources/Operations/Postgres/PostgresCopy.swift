@@ -10,7 +10,7 @@ import Workspace
 /// Copies a database between a stack's container and the estate's server. The copy replaces nothing until it is checked.
 struct PostgresCopy: Workflow {
     let inContainer: ContainerDatabase
-    /// What will be different for the application on the estate's server.
+    /// The warnings about how the estate's server differs from the container's, such as in its locale.
     let differences: [String]
 
     private let access: PostgresAccess

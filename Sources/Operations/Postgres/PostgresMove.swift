@@ -9,7 +9,7 @@ import Workspace
 
 /// Moves a database between a stack's own server and the estate's, and deploys the stack's files that go with that.
 package struct PostgresMove: Workflow {
-    /// What the hosts have, and what is left to do.
+    /// The connections for a move, and how far an earlier attempt has come.
     private struct Situation: Sendable {
         var hosts: any OpenHosts
         var client: PostgresClient

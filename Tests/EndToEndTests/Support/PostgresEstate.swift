@@ -54,7 +54,9 @@ struct PostgresEstate {
 
     func roles() async throws -> (primary: String, standbys: [String]) {
         let report = try await lab.trivet("db", "status", "--format", "json").decoded(as: Report.self)
-        guard let primary = report.postgres.status.primary else { throw NotInTime(description: "there is no primary") }
+        guard let primary = report.postgres.status.primary else {
+            throw NotInTime(description: "PostgreSQL has no primary")
+        }
         return (primary, lab.names.filter { $0 != primary })
     }
 
