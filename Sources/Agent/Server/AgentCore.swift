@@ -22,7 +22,7 @@ struct AgentCore {
 
     init(settings: AgentSettings, paths: AgentPaths, peers: Peers, host: LocalHost) throws {
         let journal = try Journal(path: paths.journal, host: settings.host)
-        let docker = Docker.Client(http: peers.http, socket: paths.docker)
+        let docker = Docker.Client(http: peers.http, socket: paths.docker, roster: settings.roster)
         let suspects = Suspects()
         swarm = SwarmReader(docker: docker, settings: settings)
         ports = PortCache(docker: docker, peers: peers)

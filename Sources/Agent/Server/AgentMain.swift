@@ -45,7 +45,7 @@ package enum AgentMain {
         let http = HTTPClient(configuration: try configuration(paths, settings))
         // The short timeout keeps an unreachable peer from using up the lease of the other hosts' tasks.
         let peers = Peers(all: Peers(settings: settings, http: http).all, http: http, deadline: .milliseconds(300))
-        let docker = Docker.Client(http: http, socket: paths.docker)
+        let docker = Docker.Client(http: http, socket: paths.docker, roster: settings.roster)
         let tasks = LastKnownTasks(store: TableStore(path: paths.table), docker: docker, peers: peers)
         try? await FallbackResolver(socketNote: paths.resolverNote, tasks: tasks, logger: Logger.agent).run()
         try await http.shutdown()

@@ -8,7 +8,8 @@ import Systems
 
 extension Docker.Node {
     func address(_ settings: AgentSettings) -> String? {
-        NodeAddress.choose(status: status?.address, manager: manager?.address, estate: settings.address(of: name))
+        let known = host.flatMap(settings.address(of:))
+        return NodeAddress.choose(status: status?.address, manager: manager?.address, estate: known)
     }
 
     func view(_ settings: AgentSettings) -> SwarmView.Node? {

@@ -147,10 +147,3 @@ struct SwarmReader: Sendable {
         .sorted { $0.name < $1.name }
     }
 }
-
-extension AgentSettings {
-    /// The private address of a host of the estate, by its name.
-    func address(of name: String) -> String? {
-        name == host ? address : peers.first { $0.name == name }?.address
-    }
-}

@@ -1,3 +1,5 @@
+import Escaping
+
 extension Docker {
     package struct Node: Decodable, Sendable, Equatable {
         package struct Spec: Decodable, Sendable, Equatable {
@@ -16,7 +18,7 @@ extension Docker {
                 case hostname = "Hostname"
                 case resources = "Resources"
             }
-            package var hostname: String?
+            package var hostname: Hostname?
             package var resources: JSONValue?
         }
 
@@ -56,8 +58,14 @@ extension Docker {
         package var description: Description?
         package var status: Status?
         package var manager: Manager?
+        /// The node's host in the estate, which ``Roster`` determines. It is nil if the host has left the estate.
+        package internal(set) var host: String?
 
-        package var name: String { description?.hostname ?? id }
+        /// The name of the node's host. A node without one gets a description that no host can have as its name.
+        package var name: String { host ?? "\(hostname.text) (\(addresses.first ?? id))" }
+        package var hostname: Hostname { description?.hostname ?? Hostname("") }
+        /// The addresses that Docker reports. A manager's own comes first, because its status may say `0.0.0.0`.
+        var addresses: [String] { [manager?.address?.bytes(before: ":"), status?.address].compactMap(\.self) }
         package var isReady: Bool { status?.state == .ready }
         package var isDrained: Bool { spec?.availability == .drain }
     }

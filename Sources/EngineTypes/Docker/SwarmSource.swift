@@ -6,6 +6,7 @@ extension Docker {
 
     /// Reads the Swarm's objects from Docker's API, on this host or on another.
     package protocol SwarmSource: Sendable {
+        var roster: Roster { get }
         /// Sends a GET request and decodes the response.
         func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)]) async throws -> Value
     }
@@ -15,8 +16,8 @@ extension Docker.SwarmSource {
     /// `GET /info`
     package func info() async throws -> Docker.Info { try await get("/info", query: []) }
 
-    /// `GET /nodes`
-    package func nodes() async throws -> [Docker.Node] { try await get("/nodes", query: []) }
+    /// `GET /nodes`, with each node's host in the estate.
+    package func nodes() async throws -> [Docker.Node] { roster.identify(try await get("/nodes", query: [])) }
 
     /// `GET /services`, with the numbers of running and desired tasks.
     package func services(filters: Docker.Filters = [:]) async throws -> [Docker.Service] {

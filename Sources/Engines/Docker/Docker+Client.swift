@@ -8,6 +8,7 @@ extension Docker {
         private(set) var wire: Wire
         package static let usualSocket = "/run/docker.sock"
 
+        package let roster: Roster
         let socket: String
         let version = VersionPrefix()
         let last = DecodedResponseCache()
@@ -15,8 +16,10 @@ extension Docker {
         package init(
             http: any HTTPTransport = HTTPClient.shared,
             socket: String = Client.usualSocket,
-            deadline: Duration = .seconds(10)
+            deadline: Duration = .seconds(10),
+            roster: Roster = Roster()
         ) {
+            self.roster = roster
             wire = Wire(http: http, socket: socket, deadline: deadline)
             self.socket = socket
         }

@@ -70,8 +70,11 @@ extension ServiceConversion {
                 continue
             }
             // Only warn if no host in the estate file matches. A Swarm node may have a manually added label that
-            // satisfies the constraint, and only `trivet plan` can see such labels.
-            if !hosts.contains(where: { constraint.isMet(hostname: $0.name, labels: $0.labels) }) {
+            // satisfies the constraint, and only `trivet plan` can see such labels and the hostnames.
+            func isMet(by host: Host) -> Bool {
+                constraint.isMet(hostname: nil, labels: host.labels.merging([Labels.host: host.name]) { $1 })
+            }
+            if !hosts.contains(where: isMet) {
                 item.warn(
                     "no host in the estate file satisfies this constraint; \(constraint.remedy(hosts: hosts.map(\.name)))"
                 )

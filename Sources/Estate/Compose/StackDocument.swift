@@ -99,6 +99,20 @@ package struct StackDocument: Sendable {
         root["services"]?[name]?["deploy"] = deploy
     }
 
+    /// Rewrites the constraints that name a host of the estate. See ``Constraint/translated(hostnames:hosts:)``.
+    package mutating func translateConstraints(hostnames: [String], hosts: [String]) {
+        for service in root["services"]?.entries ?? [] {
+            guard let written = service.value["deploy"]?["placement"]?["constraints"]?.items else { continue }
+            let translated: [YAMLValue] = written.map { item in
+                let constraint = item.text.flatMap(Constraint.init)
+                guard let new = constraint?.translated(hostnames: hostnames, hosts: hosts), new.key != constraint?.key
+                else { return item }
+                return .text(new.text)
+            }
+            root["services"]?[service.key]?["deploy"]?["placement"]?["constraints"] = .list(translated)
+        }
+    }
+
     /// Replaces an external network with an overlay network that the stack creates.
     package mutating func replaceNetwork(_ name: String) {
         for network in root["networks"]?.entries ?? [] where network.value["name"]?.text == name {

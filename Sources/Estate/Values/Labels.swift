@@ -51,6 +51,8 @@ package enum Labels {
     package static let ended = "trivet.ended"
     /// Lists the node labels that came from the estate file, separated by commas.
     package static let given = "trivet.labels"
+    /// The node label with the host's name in the estate, for placement constraints.
+    package static let host = "trivet.host"
     /// Marks the Swarm config that stores the state of automatic image updates.
     package static let updates = "trivet.updates"
     /// The label of a service while one of its tasks is moved to even out the hosts. Its value records what to undo

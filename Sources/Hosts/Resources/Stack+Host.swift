@@ -73,6 +73,11 @@ extension Stack: HostResource {
             for network in proxyNetworks where !networks.contains(network) { document.replaceNetwork(network) }
         }
         try await prepareSharing(in: &document, Self.docker)
+        if services.contains(where: { !$0.constraints.isEmpty }) {
+            let nodes = try await Self.docker.nodes()
+            let hosts = nodes.compactMap { $0.spec?.labels?[Labels.host] }
+            document.translateConstraints(hostnames: nodes.map(\.hostname.text), hosts: hosts)
+        }
         if let networkMTU { document.setNetworkMTU(networkMTU) }
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")

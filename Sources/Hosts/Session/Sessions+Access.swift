@@ -1,8 +1,19 @@
+package import EngineTypes
 import Estate
 package import Planning
 
 extension Sessions: HostAccess {
     package var reachable: [String] { open.map(\.host.name) }
+
+    /// The agents' settings add the hosts that the command has not selected, and those that have just left the estate.
+    package var roster: Docker.Roster {
+        var addresses = Dictionary((open.map(\.host) + absent).map { ($0.name, $0.address) }) { first, _ in first }
+        for peer in open.flatMap({ $0.facts?.identity?.peers ?? [] })
+        where addresses[peer.name] == nil && !addresses.values.contains(peer.address) {
+            addresses[peer.name] = peer.address
+        }
+        return Docker.Roster(addresses: addresses)
+    }
 
     package func facts(of host: String) -> Facts? { session(for: host)?.facts }
 

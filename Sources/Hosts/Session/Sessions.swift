@@ -7,6 +7,8 @@ package struct Sessions: Sendable {
     /// The sessions that connected successfully, in the estate file's order.
     package var open: [HostSession]
     package var failures: [Failure]
+    /// The hosts that could not be reached.
+    var absent: [Host] = []
 
     package init(open: [HostSession], failures: [Failure] = []) {
         self.open = open
@@ -28,6 +30,7 @@ package struct Sessions: Sendable {
             for session in sessions {
                 if let failure = await session.opened() {
                     all.failures.append(failure)
+                    all.absent.append(session.host)
                 } else {
                     all.open.append(session)
                 }

@@ -8,21 +8,21 @@ enum PlacementCheck {
     /// Returns an error for each stack that cannot be deployed, by stack name.
     static func refusals(in design: Design, _ hosts: any HostAccess) async -> [String: Failure] {
         guard design.stacks.flatMap(\.services).contains(where: { !$0.constraints.isEmpty }) else { return [:] }
-        return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).read(hosts).nodes)
+        return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).observe(hosts).nodes)
     }
 
     static func refusals(in design: Design, nodes: [String: Docker.Node]) -> [String: Failure] {
         let managers = SwarmSystem.swarm(of: design.estate).members.filter(\.manager).map(\.host)
-        func hostname(_ host: Host) -> String {
-            nodes[host.name]?.name ?? design.facts[host.name]?.hostname ?? host.name
-        }
+        let names = design.estate.hosts.map(\.name)
+        func hostname(_ host: String) -> String? { nodes[host]?.hostname.text ?? design.facts[host]?.hostname }
         func isMet(_ constraints: [Constraint], isLabelled: Bool = true) -> Bool {
             design.estate.hosts.contains { host in
                 let node = nodes[host.name]
                 let role = managers.contains(host.name) ? "manager" : "worker"
                 let labels = isLabelled ? NodeLabels.labels(of: node, as: host) : node?.spec?.labels ?? [:]
                 return constraints.allSatisfy {
-                    $0.isMet(hostname: hostname(host), role: role, id: node?.id ?? "", labels: labels)
+                    $0.translated(hostnames: names.compactMap(hostname), hosts: names)
+                        .isMet(hostname: hostname(host.name) ?? "", role: role, id: node?.id ?? "", labels: labels)
                 }
             }
         }
@@ -35,7 +35,7 @@ enum PlacementCheck {
                     )
             }
             guard let first = homeless.first?.constraints.compactMap(Constraint.init) else { return }
-            let remedy = first.first { !isMet([$0]) }?.remedy(hosts: design.estate.hosts.map(hostname))
+            let remedy = first.first { !isMet([$0]) }?.remedy(hosts: names)
             refusals[stack.name] = Failure(
                 .refused,
                 "no host meets the constraints of the stack \(stack.name)",

@@ -200,14 +200,13 @@ enum DeployedStacks: Sendable {
     /// Queries the possible managers again to get Docker's error messages. A busy host may only have timed out.
     private static func whyNoManager(_ hosts: any HostAccess, seen: [String: HostSwarm]) async -> Failure {
         let candidates = hosts.reachable.filter { seen[$0]?.mayManage ?? true }
-        let answers = await hosts.each(candidates) { try await hosts.run(SwarmObservation.nodes, on: $0) }
-        let refusals = answers.byHost.sorted { $0.key < $1.key }.map { host, result in
-            "\(host): \(result.succeeded ? "Docker responded only on the second attempt" : Failure.tail(result.errors, lines: 1))"
-        }
+        let answers = await hosts.each(candidates) { try await hosts.docker(on: $0, within: 20).nodes() }
+        let late = answers.byHost.keys.sorted().map { "\($0): Docker responded only on the second attempt" }
+        let refusals = answers.failures.map { "\($0.host ?? ""): \(Failure.tail($0.words ?? $0.what, lines: 1))" }
         return Failure(
             .unreachable,
             "no Swarm manager with a quorum can be reached, so the stacks were not checked",
-            words: (answers.failures.map { "\($0.host ?? ""): \($0.what)" } + refusals).joined(separator: "\n"),
+            words: (refusals + late).joined(separator: "\n"),
             next: hosts.failures.isEmpty
                 ? "check the hosts' load and `journalctl -u docker`, then run the same command again"
                 : "bring the hosts back, then run the same command again"

@@ -249,7 +249,7 @@ package struct HostRebooter: Sendable {
         guard let manager = SwarmState.manager(among: hosts, seen: swarm),
             let nodes = swarm.values.lazy.compactMap({ $0.member?.nodes }).first
         else { return nil }
-        // Prefer the ID that the host reports, because a stale node may have the same name.
+        // Prefer the ID that the host reports, because a stale node may have the same address.
         let id = swarm[host]?.member?.node ?? nodes.first { $0.name == host }?.id
         guard let listing = try? await SwarmListing(of: hosts.docker(on: manager)),
             let node = listing.nodes.first(where: { $0.id == id })

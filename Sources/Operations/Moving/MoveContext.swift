@@ -1,3 +1,4 @@
+import EngineTypes
 import Escaping
 import Hosts
 import Import
@@ -107,6 +108,8 @@ private struct JobHost: HostAccess {
 
     var reachable: [String] { [context.request.host] }
     var failures: [Failure] { [] }
+    /// A move looks at services, and never at the hosts that run them.
+    let roster = Docker.Roster()
     private var unsupported: Failure { Failure(.failed, "a move cannot plan or apply resources") }
 
     func facts(of host: String) -> Facts? { nil }

@@ -158,19 +158,17 @@ package struct RollOutFollower: Sendable {
     /// Returns the downloads on the host of each task that is pulling its image, by task.
     private func downloads(in swarm: SwarmListing) async -> [String: String] {
         var downloads: [String: String] = [:]
-        for (node, tasks) in Dictionary(grouping: swarm.tasks.filter { $0.state == .preparing }, by: \.host) {
-            guard let host = host(of: node) else { continue }
+        let pulling = Dictionary(grouping: swarm.tasks.filter { $0.state == .preparing }, by: \.host)
+        for (host, tasks) in pulling where hosts.reachable.contains(host) {
             let listing = try? await hosts.run(RollOutProgress.downloads, on: host).output
             for task in tasks { downloads[task.id] = listing }
         }
         return downloads
     }
 
-    private func host(of node: String) -> String? { hosts.reachable.first { hosts.facts(of: $0)?.hostname == node } }
-
     /// Reads a task's last log lines and health check output on its host.
-    private func listen(to task: String, on node: String) async -> RollOut.TaskOutput? {
-        guard let host = host(of: node),
+    private func listen(to task: String, on host: String) async -> RollOut.TaskOutput? {
+        guard hosts.reachable.contains(host),
             let container = try? await hosts.run(RollOut.container(of: task), on: host).lines.first
         else { return nil }
         let logs = Command("docker", ["logs", "--tail", "8", container], timeout: 10)

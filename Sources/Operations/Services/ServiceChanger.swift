@@ -58,8 +58,7 @@ package struct ServiceChanger: Sendable {
         stopping: @Sendable () -> Bool = { false }
     ) async throws -> ServiceChange.Service {
         let service = try await service(name)
-        if let refusal = change.refusal(among: nodes) { throw refusal }
-        guard let command = try change.command(for: service) else { return service }
+        guard let command = try change.command(for: service, among: nodes) else { return service }
         if case .move(let host) = change,
             let group = VolumeGroup.containing(service.name, among: try await manager.services())
         {
@@ -81,7 +80,7 @@ package struct ServiceChanger: Sendable {
         }
         let failure = await follower.follow(timeout: timeout, stopping: stopping, report: report)
         // If this cleanup request fails, the host cleans up by itself.
-        if let end = change.end(for: service) { _ = try? await manager.change(end) }
+        if let end = change.end(for: service, among: nodes) { _ = try? await manager.change(end) }
         if let failure { throw failure }
         return service
     }

@@ -1,9 +1,13 @@
+package import EngineTypes
+
 /// The interface through which plans and cluster steps reach hosts. SSH sessions implement it, and tests use fakes.
 package protocol HostAccess: Sendable {
     /// The names of the reachable hosts, in the estate file's order.
     var reachable: [String] { get }
     /// The connection errors of the unreachable hosts.
     var failures: [Failure] { get }
+    /// Tells which host each Swarm node is, whether or not the host is reachable.
+    var roster: Docker.Roster { get }
     func facts(of host: String) -> Facts?
     func run(_ command: Command, on host: String) async throws -> CommandResult
     /// Sends a request to the host's agent over its root-only socket, and returns the response body.
@@ -109,6 +113,7 @@ package protocol HostAccessWrapper: HostAccess {
 extension HostAccessWrapper {
     package var reachable: [String] { hosts.reachable }
     package var failures: [Failure] { hosts.failures }
+    package var roster: Docker.Roster { hosts.roster }
     package func facts(of host: String) -> Facts? { hosts.facts(of: host) }
     package func run(_ command: Command, on host: String) async throws -> CommandResult {
         try await hosts.run(command, on: host)

@@ -1,3 +1,4 @@
+package import EngineTypes
 package import Estate
 
 /// The agent's configuration, which `trivet apply` writes to `/etc/trivet/agent.json`.
@@ -81,4 +82,12 @@ package struct AgentSettings: Sendable, Equatable, Codable {
         self.console = console
         self.upgradeWindow = upgradeWindow
     }
+}
+
+extension AgentSettings {
+    /// The private address of each host of the estate, by its name.
+    private var addresses: [String: String] { peers.reduce(into: [host: address]) { $0[$1.name] = $1.address } }
+    package var roster: Docker.Roster { Docker.Roster(addresses: addresses) }
+
+    package func address(of name: String) -> String? { name == host ? address : peers.first { $0.name == name }?.address }
 }

@@ -106,7 +106,7 @@ package struct RollOut: Sendable {
             .map { StartingTask(service: short($0.service), task: $0.id, node: $0.host) }
     }
 
-    /// A starting task and the host name of its node.
+    /// A starting task and the name of its host.
     package struct StartingTask: Sendable, Equatable {
         package var service: String
         package var task: String
@@ -159,7 +159,7 @@ package struct RollOut: Sendable {
         return String(service.dropFirst(stack.count + 1))
     }
 
-    /// A task's error message, with its ID and the host name of its node.
+    /// A task's error message, with its ID and the name of its host.
     package struct TaskError: Sendable, Equatable {
         package var task: String
         package var node: String

@@ -44,7 +44,7 @@ package enum ServiceChange: Sendable, Equatable {
 
     /// Returns the command that starts the change, or nil if nothing needs to change. The command does not wait for
     /// tasks; use ``RollOut`` for that.
-    package func command(for service: Service) throws -> Command? {
+    package func command(for service: Service, among nodes: [SwarmNode] = []) throws -> Command? {
         func update(_ arguments: [String]) -> Command? {
             arguments.isEmpty
                 ? nil : Command("docker", ["service", "update", "--quiet", "--detach"] + arguments + [service.name])
@@ -76,7 +76,7 @@ package enum ServiceChange: Sendable, Equatable {
         case .scale(let wanted): return try replicas() == wanted ? nil : update(["--replicas", "\(wanted)"])
         case .move(let host):
             _ = try replicas()
-            return Self.move(service.name, to: host)
+            return Self.move(service.name, to: try target(host, among: nodes).id)
         }
     }
 
@@ -115,9 +115,9 @@ package enum ServiceChange: Sendable, Equatable {
     }
 
     /// Returns the clean-up command to run after the change succeeds or fails, or nil if none is needed.
-    package func end(for service: Service) -> Command? {
-        guard case .move(let host) = self else { return nil }
-        return Command("sh", ["-c", Self.release, "trivet-service", service.name, host])
+    package func end(for service: Service, among nodes: [SwarmNode]) -> Command? {
+        guard case .move(let host) = self, let node = try? target(host, among: nodes) else { return nil }
+        return Command("sh", ["-c", Self.release, "trivet-service", service.name, node.id])
     }
 
     /// A script that removes a move's placement constraint. Tasks stay in place, but can fail over again. It does
@@ -125,36 +125,38 @@ package enum ServiceChange: Sendable, Equatable {
     /// deployment's rollback target.
     private static let release = """
         case $(docker service inspect --format '{{.Spec.TaskTemplate.Placement}}' -- "$1") in
-        *"node.hostname==$2"*) docker service update --quiet --detach --constraint-rm "node.hostname==$2" "$1" ;;
+        *"node.id==$2"*) docker service update --quiet --detach --constraint-rm "node.id==$2" "$1" ;;
         esac
         """
 
-    /// Returns an error if the target host of a move cannot accept tasks, given the Swarm's nodes.
-    package func refusal(among nodes: [SwarmNode]) -> Failure? {
-        guard case .move(let host) = self else { return nil }
-        // Collect all nodes with this name, because a replaced host appears twice in the node list.
+    /// Returns the node to which a move leads.
+    ///
+    /// - Throws: a ``Failure`` if the host cannot accept tasks.
+    private func target(_ host: String, among nodes: [SwarmNode]) throws -> SwarmNode {
+        // A replaced host appears twice in the node list.
         let lives = nodes.filter { $0.name == host }
-        if lives.contains(where: { $0.ready && !$0.isDrained }) { return nil }
+        if let node = lives.first(where: { $0.ready && !$0.isDrained }) { return node }
         if lives.contains(where: \.isDrained) {
-            return refusal("\(host) is drained and does not accept tasks", "trivet host resume \(host)")
+            throw refusal("\(host) is drained and does not accept tasks", "trivet host resume \(host)")
         }
-        return lives.isEmpty
+        throw lives.isEmpty
             ? refusal("\(host) is not part of the Swarm yet", "trivet apply")
             : refusal("the Swarm cannot reach \(host)", "run `trivet status` to check that host")
     }
 
     /// Builds a command that adds a temporary placement constraint. A background process removes it when the calling
     /// session ends, so it is never left behind.
-    private static func move(_ service: String, to host: String) -> Command {
+    private static func move(_ service: String, to node: String) -> Command {
         let script = """
             case $(docker service inspect --format '{{.Spec.TaskTemplate.Placement}}' -- "$1") in
-            *node.hostname*) echo 'its Compose file pins it to a host' >&2; exit 1 ;;
+            *node.hostname* | *node.labels.\(Labels.host)*) echo 'its Compose file pins it to a host' >&2; exit 1 ;;
+            *node.id*) echo 'it is pinned to a node, or another move is under way' >&2; exit 1 ;;
             esac
             trap '' HUP INT TERM
             setsid sh -c 'tail --pid="$3" -s 0.2 -f /dev/null; '"$3" trivet-service "$1" "$2" "$PPID" < /dev/null > /dev/null 2>&1 &
-            docker service update --quiet --detach --constraint-add "node.hostname==$2" "$1"
+            docker service update --quiet --detach --constraint-add "node.id==$2" "$1"
             """
-        return Command("sh", ["-c", script, "trivet-service", service, host, release])
+        return Command("sh", ["-c", script, "trivet-service", service, node, release])
     }
 
     private func refusal(_ what: String, _ next: String) -> Failure { Failure(.refused, what, next: next) }

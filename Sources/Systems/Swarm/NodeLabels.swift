@@ -10,10 +10,12 @@ package enum LabelsSystem: System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { NodeLabels(design.estate.hosts) }
 }
 
-/// Synchronises the estate file's host labels to the Swarm nodes. Labels that were added manually are kept.
+/// Synchronises the hosts' names and labels to the Swarm nodes. Labels that were added manually are kept.
 package struct NodeLabels: ClusterStep {
     package struct State: Sendable {
         var manager: String?
+        /// The hosts that will have a node once the Swarm is formed.
+        var expected: [String] = []
         /// The Swarm nodes, keyed by host name. Hosts that have not joined yet are absent.
         package var nodes: [String: Docker.Node] = [:]
     }
@@ -29,7 +31,8 @@ package struct NodeLabels: ClusterStep {
             Change(
                 .change,
                 "set the labels of \(target.name)",
-                details: target.labels.map { "\($0): \($1)" }.sorted() + removed.map { "\($0): removed" },
+                details: target.labels.merging([Labels.host: target.name]) { $1 }.map { "\($0): \($1)" }.sorted()
+                    + removed.map { "\($0): removed" },
                 caution: removed.isEmpty ? nil : "services that require a removed label leave the host"
             )
         }
@@ -46,36 +49,25 @@ package struct NodeLabels: ClusterStep {
         var labels = node?.spec?.labels ?? [:]
         for key in labels[Labels.given]?.split(separator: ",") ?? [] { labels[String(key)] = nil }
         labels[Labels.given] = host.labels.isEmpty ? nil : host.labels.keys.sorted().joined(separator: ",")
+        labels[Labels.host] = host.name
         return labels.merging(host.labels) { $1 }
     }
 
-    /// Reads the node labels. Most estates have none, which a single request can confirm.
     package func observe(_ access: any HostAccess) async -> State {
-        if hosts.allSatisfy(\.labels.isEmpty), let first = access.reachable.first,
-            let nodes = try? await access.docker(on: first, within: 2).nodes(),
-            nodes.allSatisfy({ $0.spec?.labels?[Labels.given] == nil })
-        {
-            return State()
-        }
-        return await read(access)
-    }
-
-    package func read(_ access: any HostAccess) async -> State {
         let seen = await SwarmState.read(access)
         guard let manager = SwarmState.manager(among: access, seen: seen),
-            let nodes = try? await access.docker(on: manager).nodes()
-        else { return State() }
-        return hosts.reduce(into: State(manager: manager)) { state, host in
-            state.nodes[host.name] = nodes.first { node in
-                seen[host.name].map { $0.member?.node == node.id }
-                    ?? (node.name == host.name || node.status?.address == host.address)
-            }
+            let nodes = try? await access.docker(on: manager, within: 20).nodes()
+        else { return State(expected: seen.values.contains { $0.onceRunning != .inactive } ? [] : access.reachable) }
+        return hosts.reduce(into: State(manager: manager, expected: access.reachable)) { state, host in
+            let own = seen[host.name]
+            guard own?.onceRunning != .inactive else { return }
+            state.nodes[host.name] = nodes.first { node in own?.member.map { $0.node == node.id } ?? (node.host == host.name) }
         }
     }
 
     package func decide(_ state: State) -> Decision<Action> {
         Decision(
-            hosts.compactMap { host in
+            hosts.filter { state.nodes[$0.name] != nil || state.expected.contains($0.name) }.compactMap { host in
                 let present = state.nodes[host.name]?.spec?.labels ?? [:]
                 let wanted = Self.labels(of: state.nodes[host.name], as: host)
                 return present == wanted

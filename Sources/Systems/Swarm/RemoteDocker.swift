@@ -1,4 +1,4 @@
-import EngineTypes
+package import EngineTypes
 import Escaping
 import FoundationEssentials
 import Planning
@@ -8,6 +8,8 @@ package struct RemoteDocker: Docker.SwarmSource {
     let hosts: any HostAccess
     let host: String
     let timeout: Double
+
+    package var roster: Docker.Roster { hosts.roster }
 
     package func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)]) async throws -> Value {
         let request = AgentRequest("GET", path + Escape.query(query), to: .docker)

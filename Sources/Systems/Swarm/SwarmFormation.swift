@@ -76,7 +76,7 @@ package struct SwarmFormation: Sendable {
     private func departed(_ known: [String], nodes: [SwarmNode], seen: [String: HostSwarm], via: String) -> [Action] {
         let unseen = goal.members.filter { seen[$0.host] == nil || seen[$0.host] == .noEngine(hasState: true) }
         return nodes.filter { !known.contains($0.id) }.compactMap { node in
-            let mayBeUnseen = unseen.contains { $0.host == node.name || $0.address == node.address }
+            let mayBeUnseen = unseen.contains { $0.host == node.name }
             guard !mayBeUnseen, unseen.isEmpty || !node.ready else { return nil }
             return .remove(node: node.id, name: node.name, manager: node.manager, alive: node.ready, via: via)
         }

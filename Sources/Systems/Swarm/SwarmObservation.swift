@@ -56,8 +56,8 @@ package struct SwarmMember: Sendable, Equatable {
 /// A node in a manager's list.
 package struct SwarmNode: Sendable, Equatable {
     package var id: String
+    /// See ``Docker/Node/name``.
     package var name: String
-    package var address: String
     package var manager: Bool
     package var leader: Bool
     package var ready: Bool
@@ -67,7 +67,6 @@ package struct SwarmNode: Sendable, Equatable {
     package init(
         id: String,
         name: String,
-        address: String = "",
         manager: Bool,
         leader: Bool = false,
         ready: Bool = true,
@@ -75,11 +74,21 @@ package struct SwarmNode: Sendable, Equatable {
     ) {
         self.id = id
         self.name = name
-        self.address = address
         self.manager = manager
         self.leader = leader
         self.ready = ready
         self.isDrained = isDrained
+    }
+
+    init(_ node: Docker.Node) {
+        self.init(
+            id: node.id,
+            name: node.name,
+            manager: node.manager != nil,
+            leader: node.manager?.leader == true,
+            ready: node.isReady,
+            isDrained: node.isDrained
+        )
     }
 }
 
@@ -88,15 +97,13 @@ package enum SwarmObservation {
     package static let info = Command("docker", ["info", "--format", "{{json .Swarm}}"], timeout: 20)
     /// A command that succeeds if the host has Swarm state on disk, whether or not Docker is running.
     package static let state = Command("test", ["-e", "/var/lib/docker/swarm/docker-state.json"])
-    package static let nodes = Command("docker", ["node", "ls", "--format", "{{json .}}"], timeout: 20)
 
     /// Parses a host's Swarm membership from the results of the inspection commands.
     ///
     /// - Parameters:
     ///   - info: the result of ``info``, or nil if the command could not be run.
     ///   - state: the result of ``state``. If nil, the host is assumed to have Swarm state.
-    ///   - nodes: the result of ``nodes``.
-    package static func read(info: CommandResult?, state: CommandResult?, nodes: CommandResult?) -> HostSwarm {
+    package static func read(info: CommandResult?, state: CommandResult?) -> HostSwarm {
         let silent = HostSwarm.noEngine(hasState: state?.succeeded ?? true)
         guard let info, info.succeeded, let swarm = try? JSONDecoder().decode(Info.self, from: Data(info.output.utf8))
         else {
@@ -106,39 +113,21 @@ package enum SwarmObservation {
         // The Docker CLI prints an empty state when the daemon is down.
         case nil, .other(""): return silent
         case .inactive: return .inactive
-        case .active: return .member(member(swarm, nodes))
+        case .active: return .member(member(swarm))
         default: return .broken("\(swarm.LocalNodeState?.name ?? "unknown state") \(swarm.Error ?? "")")
         }
     }
 
-    private static func member(_ swarm: Info, _ nodes: CommandResult?) -> SwarmMember {
-        let listed = Self.nodes(in: nodes)
+    private static func member(_ swarm: Info) -> SwarmMember {
         let spec = swarm.Cluster?.Spec
         return SwarmMember(
             node: swarm.NodeID ?? "",
             cluster: swarm.Cluster?.ID.flatMap { $0.isEmpty ? nil : $0 },
             manager: swarm.ControlAvailable ?? false,
-            nodes: listed,
+            nodes: nil,
             heartbeat: (spec?.Dispatcher?.HeartbeatPeriod ?? 0) / 1_000_000_000,
             taskHistory: spec?.Orchestration?.TaskHistoryRetentionLimit ?? 0,
             address: swarm.NodeAddr
-        )
-    }
-
-    /// The nodes a manager listed; nil when it has no quorum.
-    package static func nodes(in result: CommandResult?) -> [SwarmNode]? {
-        result.flatMap { $0.succeeded ? $0.lines.compactMap(node) : nil }
-    }
-
-    private static func node(_ line: String) -> SwarmNode? {
-        guard let row = try? JSONDecoder().decode(Row.self, from: Data(line.utf8)) else { return nil }
-        return SwarmNode(
-            id: row.ID,
-            name: row.Hostname,
-            manager: !row.ManagerStatus.isEmpty,
-            leader: row.ManagerStatus == "Leader",
-            ready: row.Status == "Ready",
-            isDrained: row.Availability == "Drain"
         )
     }
 
@@ -159,14 +148,6 @@ package enum SwarmObservation {
         var ControlAvailable: Bool?
         var Error: String?
         var Cluster: ClusterInfo?
-    }
-
-    private struct Row: Decodable {
-        var ID: String
-        var Hostname: String
-        var Status: String
-        var ManagerStatus: String
-        var Availability: String?
     }
 }
 

@@ -1,3 +1,4 @@
+import EngineTypes
 package import Planning
 
 /// Forms the Swarm by performing the actions that ``SwarmFormation`` computes.
@@ -35,29 +36,30 @@ package enum SwarmState {
     /// is usually a manager, so that query starts before its role is known.
     package static func read(_ hosts: any HostAccess) async -> [String: HostSwarm] {
         let first = hosts.reachable.first
-        async let early = ask(SwarmObservation.nodes, first, of: hosts)
+        async let early = nodes(from: first, of: hosts)
         var seen = await hosts.each { host in
             let info = try? await hosts.run(SwarmObservation.info, on: host)
-            let swarm = SwarmObservation.read(info: info, state: nil, nodes: nil)
+            let swarm = SwarmObservation.read(info: info, state: nil)
             guard case .noEngine = swarm else { return swarm }
             let state = try? await hosts.run(SwarmObservation.state, on: host)
-            return SwarmObservation.read(info: info, state: state, nodes: nil)
+            return SwarmObservation.read(info: info, state: state)
         }.byHost
         var told = await early
         for host in hosts.reachable {
             guard case .member(var member)? = seen[host], member.manager else { continue }
-            if host != first { told = await ask(SwarmObservation.nodes, host, of: hosts) }
-            guard let nodes = SwarmObservation.nodes(in: told) else { continue }
-            member.nodes = nodes
+            if host != first { told = await nodes(from: host, of: hosts) }
+            guard let told else { continue }
+            member.nodes = told
             seen[host] = .member(member)
             break
         }
         return seen
     }
 
-    private static func ask(_ command: Command, _ host: String?, of hosts: any HostAccess) async -> CommandResult? {
+    /// Returns nil unless the host is a manager with a quorum.
+    private static func nodes(from host: String?, of hosts: any HostAccess) async -> [SwarmNode]? {
         guard let host else { return nil }
-        return try? await hosts.run(command, on: host)
+        return try? await hosts.docker(on: host, within: 20).nodes().map(SwarmNode.init)
     }
 
     /// Waits until a Swarm manager has a quorum. Docker barely responds during the few seconds of an election.

@@ -75,7 +75,8 @@ extension Docker.Service {
     /// Whether the node meets the service's constraints, apart from the volume labels that move with its group.
     package func isAllowed(on node: Docker.Node) -> Bool {
         constraints.filter { $0.volume == nil }.allSatisfy {
-            $0.isMet(hostname: node.name, role: node.spec?.role?.name, id: node.id, labels: node.spec?.labels ?? [:])
+            let labels = node.spec?.labels ?? [:]
+            return $0.isMet(hostname: node.hostname.text, role: node.spec?.role?.name, id: node.id, labels: labels)
         }
     }
 }
