@@ -50,27 +50,31 @@ struct PostgresPart: AgentPart, StatusContributor {
     func metrics(_ page: inout MetricsPage) async {
         guard let report = caretaker.report.value else { return }
         func add(_ name: String, _ help: String, _ value: Int, type: String = "gauge") {
-            page.family("trivet_postgres_\(name)", type, help)
+            page.family(name, type, help)
             page.sample([], value)
         }
         let hasStandby = report.members.count == 1 || report.server?.synchronousStandbys.isEmpty == false
         add(
-            "writable",
+            "trivet_postgres_writable",
             "1 on the primary while its commits succeed.",
             report.server?.isPrimary == true && hasStandby ? 1 : 0
         )
         guard report.members.contains(host) else { return }
         add(
-            "member_ready",
+            "trivet_postgres_member_ready",
             "1 if the server and etcd work.",
             report.server?.isReady == true && report.hasQuorum ? 1 : 0
         )
         guard let figures = report.figures else { return }
-        add("connections", "The server's sessions.", figures.connections)
-        add("max_connections", "The most sessions that the server accepts.", figures.maxConnections)
-        add("commits_total", "The server's committed transactions.", figures.commits, type: "counter")
-        add("oldest_transaction_age", "The age of the oldest unfrozen transaction ID.", figures.oldestTransaction)
-        add("archive_fails", "1 if the server cannot archive its log.", figures.archiveFails ? 1 : 0)
+        add("trivet_postgres_connections", "The server's sessions.", figures.connections)
+        add("trivet_postgres_max_connections", "The most sessions that the server accepts.", figures.maxConnections)
+        add("trivet_postgres_commits_total", "The server's committed transactions.", figures.commits, type: "counter")
+        add(
+            "trivet_postgres_oldest_transaction_age",
+            "The age of the oldest unfrozen transaction ID.",
+            figures.oldestTransaction
+        )
+        add("trivet_postgres_archive_fails", "1 if the server cannot archive its log.", figures.archiveFails ? 1 : 0)
         page.family("trivet_postgres_database_bytes", "gauge", "The size of each database.")
         for (name, bytes) in figures.sizes.sorted(by: { $0.key < $1.key }) { page.sample([("database", name)], bytes) }
     }
