@@ -324,7 +324,7 @@ let package = Package(
             "Commands",
             [
                 "TestSupport", "Import", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts", "Engines",
-                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "Lab", argumentParser,
+                "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "Lab", argumentParser,
             ]
         ),
         .testTarget(

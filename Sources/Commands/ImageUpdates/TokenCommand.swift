@@ -33,7 +33,7 @@ struct TokenCommand: AsyncParsableCommand {
                 """
         )
 
-        private struct Created: Encodable { var name, stack, token, url: String }
+        struct Created: Codable { var name, stack, token, url: String }
 
         @OptionGroup var estate: EstateOption
         @Argument(help: "The stack that the token may deploy.", completion: .estate(.stacks)) var stack: String

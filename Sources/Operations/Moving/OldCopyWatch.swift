@@ -9,7 +9,7 @@ import Platform
 /// See docs/internals/migration.md, "The watch over the old copy".
 struct OldCopyWatch: Sendable {
     /// The stored description of the old copy. It outlasts upgrades of Trivet, unlike a ``MoveRequest``.
-    private struct Subject: Codable {
+    struct Subject: Codable {
         var isRoot: Bool
         var folders: [MovePlan.Folder]
         var databases: [String]

@@ -4,12 +4,14 @@ import Estate
 import Hosts
 import Import
 import Lab
-import Operations
 import Planning
 import Platform
+import RouterProtocol
 import Systems
+import Trust
 
 @testable import Commands
+@testable import Operations
 
 /// The type behind each heading of the lists in `Tests/Released`.
 enum ReleasedTypes {
@@ -23,7 +25,9 @@ enum ReleasedTypes {
         "check": CheckCommand.Report.self,
         "db check": OldDatabases.Finding.self,
         "db status": DatabaseReport.self,
+        "db status with PostgreSQL": PostgresStatusOutput.self,
         "db top": EstateSessions.self,
+        "db top --postgres": [String: [PostgresActivity]].self,
         "db users": DatabaseUserRow.self,
         "events": JournalEntry.self,
         "image list": RegistryListing.Image.self,
@@ -35,6 +39,7 @@ enum ReleasedTypes {
         "maintenance list": MaintenanceNotice.self,
         "metrics": MetricSeries.self,
         "move": MoveReport.self,
+        "operator list": Recipients.Operator.self,
         "plan": Plan.self,
         "ps": ContainerStatus.self,
         "rebalance": Balance.Plan.self,
@@ -45,6 +50,8 @@ enum ReleasedTypes {
         "server list": CloudServer.self,
         "status": EstateStatus.self,
         "storage": StorageReport.self,
+        "token create": TokenCommand.Create.Created.self,
+        "token list": DeployToken.self,
         "update list": UpdateStatus.self,
         "version": VersionReport.self,
         "volume list, volume show": VolumeStatus.self,
@@ -54,6 +61,7 @@ enum ReleasedTypes {
 
     static let stored: [String: any (Codable & Sendable).Type] = [
         "agent settings": AgentSettings.self,
+        "apply history": ApplyHistory.self,
         "backup job": BackupJob.self,
         "backup settings": BackupSettings.self,
         "console devices": ConsoleUsers.self,
@@ -71,10 +79,16 @@ enum ReleasedTypes {
         "job run": JobRun.self,
         "job settings": Job.self,
         "lab": Lab.self,
+        "last restore": LastRestore.self,
         "lock holder": LockHolder.self,
         "maintenance": MaintenanceState.self,
         "manifest": Facts.Record.self,
         "move plan": MovePlan.self,
+        "move record": MoveRecord.self,
+        "old copy report": OldCopyReport.self,
+        "old copy watch": OldCopyWatch.Subject.self,
+        "postgres router settings": PostgresRouterSettings.self,
+        "postgres settings": PostgresCluster.self,
         "replaced DNS records": Cloudflare.Record.self,
         "route rules": StoredRules.self,
         "routing table": RoutingTable.self,
@@ -84,5 +98,16 @@ enum ReleasedTypes {
     ]
 
     /// These are stored with `StatusCoding`. The others store a date as a number.
-    static let storedWithTextDates = ["backup job", "image update state", "job run", "maintenance"]
+    static let storedWithTextDates = [
+        "apply history", "backup job", "image update state", "job run", "last restore", "maintenance",
+    ]
+}
+
+/// The output of `trivet db status` in an estate without MariaDB. `BothEngines` itself cannot be decoded.
+private struct PostgresStatusOutput: Codable, Sendable {
+    let postgres: PostgresAccess.Report
+
+    func encode(to encoder: any Encoder) throws {
+        try BothEngines<DatabaseReport, PostgresAccess.Report>(mariaDB: nil, postgres: postgres).encode(to: encoder)
+    }
 }
