@@ -20,7 +20,7 @@ struct Installing {
     }
 
     @Test(.enabled(if: UnderTest.released != nil, "TRIVET_RELEASED names a directory with released programs"))
-    func `APT upgrades the package of 321e355, and apply upgrades its estate`() async throws {
+    func `APT upgrades the package of 323c537a, and apply upgrades its estate`() async throws {
         try await drill("install", "upgrade", "trixie")
     }
 

@@ -12,23 +12,8 @@ extension Trait where Self == ConditionTrait {
 /// Estates that released versions made, upgraded by the program under test.
 extension EndToEnd.Upgrading {
     @Test(.needsReleasedPrograms)
-    func `an estate of b7cce3cb is upgraded under load while its second host is off`() async throws {
-        try await upgradeEstate(of: "trivet-b7cce3cb.deb", off: 1, examplesOf: "b7cce3cb")
-    }
-
-    @Test(.needsReleasedPrograms)
-    func `an estate of 321e355 is upgraded under load while its first host is off`() async throws {
-        try await upgradeEstate(of: "trivet-321e355.deb", off: 0)
-    }
-
-    @Test(.needsReleasedPrograms)
-    func `an estate of 6d9db1a is upgraded under load while its second host is off`() async throws {
-        try await upgradeEstate(of: "trivet-6d9db1a.deb", off: 1)
-    }
-
-    @Test(.needsReleasedPrograms)
-    func `an estate of ad0f8b4 is upgraded under load while its third host is off`() async throws {
-        try await upgradeEstate(of: "trivet_0.1.0_amd64.deb", off: 2)
+    func `an estate of 323c537a is upgraded under load while its second host is off`() async throws {
+        try await upgradeEstate(of: "trivet-323c537a.deb", off: 1, examplesOf: "323c537a")
     }
 
     @Test(.needsReleasedPrograms)
