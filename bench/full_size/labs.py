@@ -149,7 +149,7 @@ class TrivetLab(Lab):
 
     def example(self) -> str:
         if self.subject == "released":
-            return run(["git", "-C", str(PROJECT), "show", "b7cce3cb:examples/weather/trivet.yaml"])
+            return run(["git", "-C", str(PROJECT), "show", "323c537a:examples/weather/trivet.yaml"])
         return (WEATHER / "trivet.yaml").read_text()
 
     def describe(self, size: int) -> None:
