@@ -115,7 +115,7 @@ import Workspace
         }
         try await restore(estate)
         #expect(restoredData(estate) == ["forum", "forum_pages"])
-        #expect(estate.said.contains("the stack forum as it was at \(LocalTime.text(Self.night)):"))
+        #expect(estate.said.contains("the stack forum as it was at \(LocalTime.zonedText(Self.night)):"))
     }
 
     @Test func `leaves a paused stack paused`() async throws {

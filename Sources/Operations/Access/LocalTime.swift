@@ -12,6 +12,15 @@ package enum LocalTime {
         return unsafe "\(parts.tm_year + 1900)-\(day.joined(separator: "-")) \(time.joined(separator: ":"))"
     }
 
+    /// Formats a date as `2026-12-20 14:03:27 CET`, for a plan in which a wrong time zone would cost data.
+    static func zonedText(_ date: Date) -> String {
+        var seconds = time_t(date.timeIntervalSince1970)
+        var parts = unsafe tm()
+        _ = unsafe localtime_r(&seconds, &parts)
+        let zone: String = unsafe parts.tm_zone.map { unsafe String(cString: $0) } ?? "local time"
+        return "\(text(date)) \(zone)"
+    }
+
     /// Returns the timestamped name under which a replaced database or volume is kept.
     static func replaced(_ name: String, at date: Date) -> String {
         // Truncate the name, because a database name must fit into 64 characters together with the suffix.

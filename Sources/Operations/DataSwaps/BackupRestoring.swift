@@ -223,7 +223,7 @@ package struct BackupRestoring: Workflow {
     }
 
     private static func plan(_ restore: BackupRestore) -> String {
-        let time = LocalTime.text(restore.snapshot.time)
+        let time = LocalTime.zonedText(restore.snapshot.time)
         if let path = restore.path, restore.isInPlace == true {
             return
                 "\(path) from \(time), at its original path in the volume \(restore.item.volume); the current version is kept as \(restore.into)"
@@ -235,7 +235,7 @@ package struct BackupRestoring: Workflow {
         let what = restore.item.kind == .registry ? "the registry's images" : "\(table)\(restore.item)"
         if let moment = restore.until {
             return
-                "\(what) as it was at \(LocalTime.text(moment)), as \(restore.into): its backup from \(time), and the changes since"
+                "\(what) as it was at \(LocalTime.zonedText(moment)), as \(restore.into): its backup from \(time), and the changes since"
         }
         return "\(what) from \(time)" + (restore.into == restore.item.volume ? "" : ", as \(restore.into)")
     }

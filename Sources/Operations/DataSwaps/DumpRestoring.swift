@@ -24,7 +24,8 @@ struct DumpRestoring: Workflow {
     var command: String { "trivet restore \(restore.item) --at \(restore.snapshot.time.ISO8601Format()) --replace" }
 
     func confirmAndRun() async throws {
-        say("  + the dump from \(LocalTime.text(restore.snapshot.time)), loaded beside the current data of \(service)")
+        let backupTime = LocalTime.zonedText(restore.snapshot.time)
+        say("  + the dump from \(backupTime), loaded beside the current data of \(service)")
         say("  + \(restore.previousDump): a backup of the current data")
         say("  ~ \(service): replace its databases once the dump has loaded; the stack's other services stop for that")
         try dialogue.agree("Restore it?", otherwise: "nothing was restored")

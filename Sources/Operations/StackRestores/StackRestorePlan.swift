@@ -57,7 +57,7 @@ struct StackRestorePlan: Sendable {
     }
 
     var lines: [String] {
-        ["the stack \(survey.data.stack) as it was at \(LocalTime.text(backup.moment)):"]
+        ["the stack \(survey.data.stack) as it was at \(LocalTime.zonedText(backup.moment)):"]
             + backup.parts.map { "  + \($0.item): \(origin(of: $0))" } + warnings.map { "  ! \($0)" }
     }
 
