@@ -126,6 +126,13 @@ struct SeveralCheckoutsTests {
         #expect(standing.refusal.next?.contains("--unshallow") == true)
     }
 
+    @Test func `the plan says so if Git cannot read the repository`() async throws {
+        #expect(try await team.plan("ann").notices == nil)
+        try await team.shell("echo '[' > ann/.git/config")
+        let notices: [String] = try await team.plan("ann").notices ?? []
+        #expect(notices.count == 1 && notices[0].contains("Git cannot read the repository"))
+    }
+
     @Test func `without Git, a checkout may remove a stack once it has applied it`() async throws {
         try await team.shell("rm -rf ann/.git bob/.git")
         try await annAddsGit(committed: false)

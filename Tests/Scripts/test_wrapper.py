@@ -60,3 +60,18 @@ class Wrapper(unittest.TestCase):
                 install(BERLIN, zone)
                 self.assertEqual(self.in_container(clock), "14:03:20")
                 self.assertEqual(self.in_container(clock, TZ="Asia/Tokyo"), "22:03:20")
+
+    def test_git_accepts_your_repository_although_the_container_shows_another_owner(self):
+        self.output("git", "init", "--quiet")
+        git = "GIT_TEST_ASSUME_DIFFERENT_OWNER=1 git rev-parse --git-dir 2> /dev/null || echo refused"
+        self.assertEqual(self.in_container(git), ".git")
+        self.program("id", f"echo {os.getuid() + 1}")
+        self.assertEqual(self.in_container(git), "refused")
+
+    def test_the_history_of_a_worktree_is_mounted(self):
+        main = self.root / "main"
+        self.output("git", "init", "--quiet", main)
+        identity = ["-c", "user.name=test", "-c", "user.email=test@example.org"]
+        self.output("git", "-C", main, *identity, "commit", "--allow-empty", "-m.")
+        self.output("git", "-C", main, "worktree", "add", "--quiet", self.estate)
+        self.assertIn(f"{main}/.git:{main}/.git", self.values("--volume"))

@@ -19,6 +19,7 @@ struct CheckoutGuard: Workflow {
         let history = ApplyHistory(of: intent.estate.name, merging: copies)
         var standing = CheckoutStanding(checkout: try await checkout, history: history, selection: intent.selection)
         if copies.isEmpty { standing.unreadable = read.failures.compactMap(\.host) }
+        standing.gitProblem = await git.problem()
         standing.laterCommits = await git.descendants(among: standing.ownCommits)
         // Git is asked only about the parts that this checkout's own applies do not explain.
         let witnesses: [ApplyRecord] = standing.unknown.flatMap(standing.witnesses)

@@ -12,6 +12,8 @@ struct CheckoutStanding: Sendable {
     var laterCommits: Set<String> = []
     /// The hosts whose copy of the history could not be read, if no other host has one.
     var unreadable: [String] = []
+    /// The reason why Git cannot read the checkout's repository.
+    var gitProblem: String?
 
     /// The most parts that one message names.
     private static let namesLimit = 8
@@ -61,7 +63,7 @@ struct CheckoutStanding: Sendable {
         // One part affects many systems, so any step may remove some of it, unless the step only adds or restarts.
         let harmless: [Change.Action] = [.create, .restart, .reload]
         let endangered = plan.steps.allSatisfy { harmless.contains($0.change.action) } ? [] : unknown
-        let notices: [String] = [otherApply, unreadableHistory].compactMap { $0 } + describe(endangered)
+        let notices: [String] = [otherApply, unreadableHistory, gitNotice].compactMap { $0 } + describe(endangered)
         var plan = plan
         plan.edits = history.outline.flatMap { appliedOutline?.edits(since: $0) }
         plan.notices = notices.isEmpty ? nil : notices.map(\.visible)
@@ -84,6 +86,12 @@ struct CheckoutStanding: Sendable {
         guard !unreadable.isEmpty else { return nil }
         let place = "\(ApplyHistory.path) on \(unreadable.joined(separator: ", "))"
         return "Trivet cannot tell whether this checkout is up to date, because it cannot read \(place)."
+    }
+
+    private var gitNotice: String? {
+        guard let gitProblem else { return nil }
+        let effect = "Trivet neither records this checkout's commit nor recognises an older one"
+        return "\(effect), because Git cannot read the repository (\(gitProblem)). Run `git status` to see why."
     }
 
     /// Returns one sentence for each apply that added some of the parts.

@@ -50,6 +50,17 @@ struct GitDirectory: Sendable {
         return found
     }
 
+    /// Returns the reason why Git cannot read the directory's repository, or nil if it can or there is none.
+    func problem() async -> String? {
+        var place = HostFile.followed(path)
+        while !HostFile.exists("\(place)/.git") {
+            guard place != "/", !place.isEmpty else { return nil }
+            place = Paths.directory(of: place)
+        }
+        guard let result = await run(["rev-parse", "--git-dir"]) else { return "the program `git` does not run" }
+        return result.succeeded ? nil : result.errors.bytes(before: "\n")
+    }
+
     private static func words(of result: CommandResult?) -> Set<String> {
         Set(result?.output.splitBytes(atAnyOf: " \t\n") ?? [])
     }
@@ -57,8 +68,12 @@ struct GitDirectory: Sendable {
     private func git(_ arguments: String...) async -> CommandResult? { await git(arguments) }
 
     private func git(_ arguments: [String]) async -> CommandResult? {
-        let options = ["-C", path, "--no-optional-locks", "-c", "core.fsmonitor=false"]
-        let result = try? await Shell.run(Command("git", options + arguments, timeout: 20))
+        let result = await run(arguments)
         return result?.succeeded == true ? result : nil
+    }
+
+    private func run(_ arguments: [String]) async -> CommandResult? {
+        let options = ["-C", path, "--no-optional-locks", "-c", "core.fsmonitor=false"]
+        return try? await Shell.run(Command("git", options + arguments, timeout: 20))
     }
 }
