@@ -75,3 +75,19 @@ class Wrapper(unittest.TestCase):
         self.output("git", "-C", main, *identity, "commit", "--allow-empty", "-m.")
         self.output("git", "-C", main, "worktree", "add", "--quiet", self.estate)
         self.assertIn(f"{main}/.git:{main}/.git", self.values("--volume"))
+
+    def test_each_kind_of_docker_gets_an_agent_and_a_user_that_work_there(self):
+        own, relayed, you = "/tmp/agent", "/run/host-services/ssh-auth.sock", [f"{os.getuid()}:{os.getgid()}"]
+        cases = [
+            ("Darwin", "24.1.0", "Docker Desktop", relayed, you, "bridge"),
+            ("Linux", "6.12.0", "Docker Desktop", relayed, [], "bridge"),
+            ("Linux", "6.6.87.2-microsoft-standard-WSL2", "Docker Desktop", own, you, "bridge"),
+            ("Linux", "6.12.0", "Debian [name=rootless]", own, [], "bridge"),
+            ("Linux", "6.12.0", "Debian", own, you, "host"),
+        ]
+        for system, kernel, engine, agent, user, network in cases:
+            with self.subTest(kernel=kernel, engine=engine):
+                machine = {"SYSTEM": system, "KERNEL": kernel, "ENGINE": engine, "SSH_AUTH_SOCK": own}
+                self.assertIn(f"{agent}:/run/ssh-agent", self.values("--volume", **machine))
+                self.assertEqual(self.values("--user", **machine), user)
+                self.assertEqual(self.values("--network", **machine), [network])
