@@ -24,6 +24,28 @@ import Testing
         #expect(IgnoreRules(rules).excludesPath(path.split(separator: "/").map(String.init)) == isOut)
     }
 
+    @Test(arguments: [
+        ("data\n!.env.example", false), ("data\n!data/kept", true), ("data\n!*/kept", true), ("data\n!**/kept", true),
+        ("!data/kept\ndata", false), ("data\n!other/**", false), ("data", false),
+    ])
+    func `is searched for in an ignored directory only if an exception leads there`(rules: String, isEntered: Bool) {
+        #expect(IgnoreRules(rules).mayInclude(below: ["data"]) == isEntered)
+    }
+
+    @Test(arguments: [("data\n!**/kept", true), ("other", false)])
+    func `needs no access to an ignored directory`(rules: String, isBuilt: Bool) async throws {
+        try await Folder.with { folder in
+            try folder.write("Dockerfile", "FROM scratch\n")
+            try folder.write(".dockerignore", rules)
+            // Permissions do not stop root, but nobody can open a path of this length.
+            let deep = String(repeating: "/" + String(repeating: "d", count: 200), count: 25)
+            try await Shell.check(Command("mkdir", ["-p", "\(folder.path)/data\(deep)"]))
+            let context = try? BuildSource(folder.path, file: nil).context(neverSending: [])
+            #expect((context != nil) == isBuilt)
+            try await Shell.check(Command("rm", ["-r", "\(folder.path)/data"]))
+        }
+    }
+
     @Test func `is built from a directory as tar unpacks it, without the estate's own files`() async throws {
         try await Folder.with { folder in
             let long = String(repeating: "long", count: 30)

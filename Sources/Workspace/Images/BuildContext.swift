@@ -54,9 +54,14 @@ package struct BuildContext: Sendable {
     private mutating func read(_ path: [String]) {
         let place = ([directory] + path).joined(separator: "/")
         guard let names = try? FileManager.default.contentsOfDirectory(atPath: place) else {
-            return unreadable.append(place)
+            return noteUnreadable(path, at: place)
         }
         for name in names.sorted() { add(path + [name], at: "\(place)/\(name)") }
+    }
+
+    /// As with `docker build`, an excluded path need not be readable.
+    private mutating func noteUnreadable(_ path: [String], at place: String) {
+        if !rules.excludesPath(path) { unreadable.append(place) }
     }
 
     private func isKey(_ status: Inode, at place: String) -> Bool {
@@ -64,7 +69,7 @@ package struct BuildContext: Sendable {
     }
 
     private mutating func add(_ path: [String], at place: String) {
-        guard let status = Inode(place) else { return unreadable.append(place) }
+        guard let status = Inode(place) else { return noteUnreadable(path, at: place) }
         let isOut = rules.excludesPath(path)
         if kept.contains(place) || !isOut && isKey(status, at: place) {
             if !isOut { own.append(path.joined(separator: "/")) }
@@ -78,7 +83,7 @@ package struct BuildContext: Sendable {
         )
         if status.kind == .directory {
             if !isOut { entries.append(entry) }
-            if !isOut || rules.hasExceptions { read(path) }
+            if !isOut || rules.mayInclude(below: path) { read(path) }
             return
         }
         // Sockets, pipes and devices do not belong in an image.
@@ -87,7 +92,7 @@ package struct BuildContext: Sendable {
             guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: place) else { return }
             entry.content = .link(to: target)
         } else {
-            guard unsafe access(place, R_OK) == 0 else { return unreadable.append(place) }
+            guard unsafe access(place, R_OK) == 0 else { return noteUnreadable(path, at: place) }
             entry.content = .file(at: place, size: status.size)
         }
         sizes[path[0], default: 0] += entry.size

@@ -21,8 +21,12 @@ struct IgnoreRules: Sendable, Equatable {
         }
     }
 
-    /// Whether any `!` rule exists. An excluded directory may then still contain included files.
-    var hasExceptions: Bool { rules.contains(where: \.isException) }
+    /// Whether a `!` rule can include something below an excluded directory.
+    func mayInclude(below directory: [String]) -> Bool {
+        // The rule that excludes the directory also overrides all earlier rules for its contents.
+        let later = rules.reversed().prefix(while: { !Self.fits($0.parts, directory) })
+        return later.contains { $0.isException && Self.leads($0.parts, into: directory) }
+    }
 
     /// Whether a path is excluded. The last matching rule wins.
     ///
@@ -35,6 +39,15 @@ struct IgnoreRules: Sendable, Equatable {
     private static func parts(of name: String) -> [String] {
         guard name.hasPrefix("**"), name != "**" else { return [name] }
         return ["**", String(name.dropFirst())]
+    }
+
+    /// Whether the start of the rule matches the directory, so that its rest may match something below.
+    private static func leads(_ rule: [String], into directory: [String]) -> Bool {
+        for (part, name) in zip(rule, directory) {
+            if part == "**" { return true }
+            guard unsafe fnmatch(part, name, 0) == 0 else { return false }
+        }
+        return true
     }
 
     /// Whether the rule matches the path or one of its parent directories.
