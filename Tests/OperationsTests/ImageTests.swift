@@ -100,6 +100,18 @@ import Testing
         }
     }
 
+    @Test(arguments: ["Dockerfile", ".dockerignore", "Dockerfile.dockerignore"])
+    func `is not built with a file that links out of its directory`(name: String) async throws {
+        try await Folder.with { folder in
+            for file in ["private", "app/Dockerfile", "app/deploy/shared"] { try folder.write(file, "# \(file)\n") }
+            let directory = "\(folder.path)/app"
+            try await Shell.check(Command("ln", ["-sf", "deploy/shared", "\(directory)/\(name)"]))
+            _ = try BuildSource(directory, file: nil)
+            try await Shell.check(Command("ln", ["-sf", "../private", "\(directory)/\(name)"]))
+            #expect(throws: Failure.self) { try BuildSource(directory, file: nil) }
+        }
+    }
+
     @Test func `needs a directory with a Dockerfile, and is named after the directory`() async throws {
         try await Folder.with { folder in
             try folder.write("My App_/deploy/web.Dockerfile", "FROM scratch\n")

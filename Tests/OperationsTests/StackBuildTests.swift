@@ -41,7 +41,11 @@ import Workspace
         #expect(try await (image() != before) == changes)
     }
 
-    @Test(arguments: ["cd ..; mv src ../moved; ln -s ../moved src", "rm Dockerfile; ln -s /etc/passwd Dockerfile"])
+    @Test(arguments: [
+        "cd ..; mv src ../moved; ln -s ../moved src", "rm Dockerfile; ln -s /etc/passwd Dockerfile",
+        "ln -sf /etc/passwd .dockerignore", "ln -s /etc/passwd Dockerfile.dockerignore",
+        "ln -sf /etc/passwd .dockerignore; sed -i 's|./src|{ context: src, dockerfile_inline: A }|' ../compose.yaml",
+    ])
     func `a link cannot lead a build out of the stack's directory`(edit: String) async throws {
         try await shell(edit)
         let error = await #expect(throws: InvalidEstate.self) { try await image() }

@@ -55,13 +55,21 @@ struct BuildReader {
             throw .missing(FileRefusal("there is no directory `\(context)` to build from", missingRemedy))
         }
         try refuseOtherStacks(in: context)
+        try admitIgnoreFile(Paths.join(context, ".dockerignore"))
         guard node["dockerfile_inline"] == nil else { return Location(context: context) }
         let names: [String] = node["dockerfile"]?.text.map { [$0] } ?? ["Dockerfile", "Containerfile"]
         for file in names.map({ Paths.join(context, $0) }) {
             do { try stack.files.admitForBuild(file) } catch { throw .refused(error) }
-            if stack.files.hasFile(file) { return Location(context: context, dockerfile: file) }
+            guard stack.files.hasFile(file) else { continue }
+            try admitIgnoreFile("\(file).dockerignore")
+            return Location(context: context, dockerfile: file)
         }
         throw .missing(FileRefusal("there is no file `\(Paths.join(context, names[0]))`", missingRemedy))
+    }
+
+    /// The builder receives the content of an ignore file, so a link must not lead to another of the operator's files.
+    private func admitIgnoreFile(_ path: String) throws(BuildProblem) {
+        do { try stack.files.admitForBuild(ifPresent: path) } catch { throw .refused(error) }
     }
 
     /// Keeps the files of other stacks, which may hold passwords, out of an image. The stack's `reads` can allow them.

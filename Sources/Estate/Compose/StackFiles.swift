@@ -78,6 +78,11 @@ package final class StackFiles {
         try admit(path)
     }
 
+    /// Throws if a file that a build uses without naming it exists, and the build may not use it.
+    func admitForBuild(ifPresent path: String) throws(FileRefusal) {
+        if source.realPath(path) != nil { try admitForBuild(path) }
+    }
+
     func fingerprint(of build: ServiceBuild) throws(FileRefusal) -> String? {
         do { return try source.fingerprint(build, spec.name) } catch {
             throw FileRefusal(error, reading: build.context)

@@ -33,7 +33,7 @@ package struct BuildSource: Sendable {
         // Read a path that the operator typed without the usual file checks, because it may be a pipe such as
         // /dev/stdin.
         guard let place = places.first(where: HostFile.exists),
-            let recipe = try place == file ? HostFile.read(place) : files.read(place)
+            let recipe = try place == file ? HostFile.read(place) : Self.read(place, in: root, files)
         else {
             throw Failure(
                 .invalid,
@@ -45,8 +45,27 @@ package struct BuildSource: Sendable {
         }
         self.recipe = recipe
         name = place.splitBytes(at: "/").last ?? "Dockerfile"
-        let rules = try files.read("\(place).dockerignore") ?? files.read("\(root)/.dockerignore")
+        let rules =
+            try Self.read("\(place).dockerignore", in: root, files)
+            ?? Self.read("\(root)/.dockerignore", in: root, files)
         ignored = String(decoding: rules ?? [], as: UTF8.self)
+    }
+
+    /// Reads a file whose content the builder receives. The directory may come from somebody else, so a link must stay
+    /// in it, or in the link's own directory.
+    private static func read(_ path: String, in root: String, _ files: GuardedFiles) throws -> [UInt8]? {
+        guard let bytes = try files.read(path) else { return nil }
+        let real = HostFile.followed(path)
+        let parent = Paths.directory(of: path)
+        let allowed = [root, HostFile.followed(parent.isEmpty ? "." : parent)]
+        guard allowed.contains(where: { Paths.isWithin(real, $0) }) else {
+            throw Failure(
+                .invalid,
+                "\(path) is a link to \(real), which is outside the build's directory",
+                next: "if the build may read that file, replace the link with a copy"
+            )
+        }
+        return bytes
     }
 
     /// Reads the Dockerfile of a service's build. Git's directories stay out unless `.dockerignore` includes them,
