@@ -84,4 +84,13 @@ struct BuildSectionTests {
         let faults = read("  web: { build: { args: ['LD_PRELOAD=a:${KEY}'] } }", stack: variables).faults
         #expect(faults.first?.problem.contains("contains a secret") == true)
     }
+
+    @Test func `the owner and mode of a build's secret are ignored with a note`() {
+        let service = "  web: { build: { secrets: [{ source: npm, uid: '103', gid: '103', mode: 0440 }] } }"
+        let result = read("\(service)\nsecrets: { npm: { file: ./compose.yaml } }")
+        #expect(result.faults == [])
+        #expect(result.stacks.first?.builds?.first?.secrets["npm"] != nil)
+        let notes = result.notes.filter { $0.text.contains("RUN --mount=type=secret") }
+        #expect(notes.count == 3)
+    }
 }

@@ -171,8 +171,13 @@ struct BuildReader {
 
     private func secrets(_ cursor: Cursor) -> [String: SealedText] {
         var contents: [String: SealedText] = [:]
+        let ownership = ["uid", "gid", "mode"]
+        let known = ["source", "target"] + ownership
         for item in cursor.list("a list of secrets, such as `[npm_token]`") ?? [] {
-            let mapping = item.isMapping ? item.mapping("`{ source: npm_token }`", known: ["source", "target"]) : nil
+            let mapping = item.isMapping ? item.mapping("`{ source: npm_token }`", known: known) : nil
+            for key in ownership {
+                mapping?[key]?.note("ignored: BuildKit takes `\(key)` only from `RUN --mount=type=secret`")
+            }
             let source = mapping.map { $0.require("source", "name a secret of this file") } ?? item
             guard let name = source?.text("the name of a secret") else { continue }
             let id = mapping?["target"]?.text("an ID", where: Names.isCompose, { "`\($0)` is not a valid ID" }) ?? name
