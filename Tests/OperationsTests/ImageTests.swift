@@ -112,6 +112,13 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("Unknown flag: link", true), ("unexpected key 'env' in 'env=TOKEN'", true), ("exit code: 1", false),
+    ])
+    func `is told of a newer parser if the host's does not know its syntax`(error: String, isTold: Bool) {
+        #expect(ImageDelivery.remedy(forBuildError: error).contains("# syntax=") == isTold)
+    }
+
     @Test func `needs a directory with a Dockerfile, and is named after the directory`() async throws {
         try await Folder.with { folder in
             try folder.write("My App_/deploy/web.Dockerfile", "FROM scratch\n")

@@ -116,11 +116,7 @@ struct ImageDelivery: Workflow {
                 next: "check the host's free space with `df -h`"
             )
         case ImageScript.Status.notBuilt:
-            let words = log.words.lowercased()
-            let isUnknownSyntax = words.contains("unknown flag") || words.contains("unknown instruction")
-            let hint =
-                " (on Debian 12, heredocs and `COPY --link` need `# syntax=docker/dockerfile:1` as the first line)"
-            let next = "fix the error\(isUnknownSyntax ? hint : ""), then \(again)"
+            let next = "\(Self.remedy(forBuildError: log.words)), then \(again)"
             throw failure(.refused, "the image could not be built", next: next)
         case ImageScript.Status.notPushed:
             throw failure(
@@ -150,5 +146,15 @@ package struct PushedImage: Codable, Sendable {
             return followers.map { "trivet update \($0.name) --check" }.joined(separator: ", ")
         }
         return "set this image in the service's Compose file, then run `trivet deploy STACK`"
+    }
+}
+
+extension ImageDelivery {
+    /// Debian's Dockerfile parser is older than that of Docker Desktop, so it may refuse a correct file.
+    static func remedy(forBuildError output: String) -> String {
+        let words = output.lowercased()
+        let signs = ["unknown flag", "unknown instruction", "unexpected key"]
+        guard signs.contains(where: { words.contains($0) }) else { return "fix the error" }
+        return "fix the error, or make `# syntax=docker/dockerfile:1` the first line if the file uses newer syntax"
     }
 }
