@@ -130,4 +130,30 @@ import Testing
         let apex = try await provider.records(in: zone(provider)).filter { $0.name == "weather.example" }
         #expect(apex.map(\.isProxied) == [true, true])
     }
+
+    @Test(arguments: [true, false])
+    func `a take-over overwrites Cloudflare's records in place, and its plan names a lost proxy`(isProxied: Bool)
+        async throws
+    {
+        let cloudflare = try CloudflareDouble()
+        defer { cloudflare.stop() }
+        // The second record already has the address of the first host.
+        let theirs: [String] = ["192.0.2.7", "203.0.113.1"].map {
+            #"{"type":"A","name":"weather.example","content":"\#($0)","proxied":\#(isProxied)}"#
+        }
+        let list = theirs.joined(separator: ",")
+        try await cloudflare.control(#"{"records":[\#(list)]}"#)
+        let provider = CloudflareDNS(cloudflare.client())
+        let before = try await provider.records(in: zone(provider))
+        let step = step(["weather.example"], provider, takesOver: true)
+        let cautions: [String] = step.decide(await step.observe(estate())).actions.compactMap(\.change.caution)
+        #expect(cautions.count == 1)
+        #expect(cautions.first?.contains("Cloudflare's proxy") == isProxied)
+
+        #expect(await run(step).isEmpty)
+        let after = try await provider.records(in: zone(provider)).filter { $0.name == "weather.example" }
+        #expect(after.map(\.id) == before.map(\.id))
+        #expect(after.map(\.value) == ["203.0.113.2", "203.0.113.1"])
+        #expect(after.map(\.isProxied) == [false, false])
+    }
 }

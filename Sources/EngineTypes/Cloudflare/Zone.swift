@@ -47,16 +47,42 @@ extension Cloudflare {
         }
     }
 
-    /// A batch of DNS record changes that Cloudflare applies atomically.
+    /// A batch of DNS record changes. Cloudflare stores all or none, but its name servers learn of each separately.
     package struct RecordChanges: Encodable, Sendable, Equatable {
         struct Gone: Encodable, Sendable, Equatable { var id: String }
-        var deletes: [Gone]
-        var posts: [Record]
+        var deletes: [Gone] = []
+        var puts: [Record] = []
+        var posts: [Record] = []
 
-        /// - Parameter gone: the IDs of the records to delete.
-        package init(gone: [String] = [], new: [Record] = []) {
-            deletes = gone.map(Gone.init)
-            posts = new
+        /// Replaces the old records with the new ones. A new record overwrites an old one of its name and type, because
+        /// a resolver would remember a moment without any.
+        package init(old: [Record] = [], new: [Record] = []) {
+            var spare = old
+            // A record with the same content goes first, because Cloudflare refuses duplicates within a batch too.
+            let changed = overwrite(&spare, with: new) { $0.content == $1.content }
+            let added = overwrite(&spare, with: changed) { _, _ in true }
+            posts = added
+            deletes = spare.compactMap(\.id).map(Gone.init)
+        }
+
+        /// - Returns: the new records for which no old one was left.
+        private mutating func overwrite(
+            _ spare: inout [Record],
+            with new: [Record],
+            where fits: (Record, Record) -> Bool
+        ) -> [Record] {
+            var rest: [Record] = []
+            for record in new {
+                let found = spare.firstIndex { $0.name == record.name && $0.type == record.type && fits($0, record) }
+                guard let found else {
+                    rest.append(record)
+                    continue
+                }
+                var replacement = record
+                replacement.id = spare.remove(at: found).id
+                puts.append(replacement)
+            }
+            return rest
         }
     }
 }

@@ -74,4 +74,16 @@ package struct DNSChange: Sendable, Equatable {
     }
 
     package var result: [DNSRecord] { present.filter { !removed.contains($0) } + added }
+
+    /// Whether the new records get Cloudflare's proxy, because somebody has turned it on for Trivet's other records.
+    /// The proxy of a foreign record is not kept, because its settings suit another server. With Cloudflare's mode
+    /// Flexible, the edge's redirect to HTTPS would loop.
+    package var keepsProxy: Bool {
+        added.contains { new in present.contains { $0.isProxied && $0.comment == new.comment } }
+    }
+
+    /// Whether visitors stop passing through Cloudflare's proxy.
+    package var endsProxy: Bool {
+        removed.contains(where: \.isProxied) && !keepsProxy && !result.contains(where: \.isProxied)
+    }
 }

@@ -32,24 +32,25 @@ package struct CloudflareDNS: DNSProvider {
         for start in stride(from: 0, to: changes.count, by: Self.namesPerBatch) {
             let batch = changes[start...].prefix(Self.namesPerBatch)
             let new = batch.flatMap(Self.additions)
-            let gone = batch.flatMap(\.removed).compactMap(\.id)
-            try await client.change(Cloudflare.RecordChanges(gone: gone, new: new), of: zone.id)
+            let old: [Cloudflare.Record] = batch.flatMap(\.removed).map { Self.record($0, isProxied: $0.isProxied) }
+            try await client.change(Cloudflare.RecordChanges(old: old, new: new), of: zone.id)
         }
     }
 
-    /// Returns the new records of a name. They keep the proxy that somebody has turned on for Trivet's other records.
     private static func additions(of change: DNSChange) -> [Cloudflare.Record] {
-        change.added.map { record in
-            let isProxied = change.present.contains { $0.isProxied && $0.comment == record.comment }
-            var new = Cloudflare.Record(
-                type: record.type,
-                name: record.name,
-                content: record.value,
-                proxied: isProxied,
-                comment: record.comment
-            )
-            if !isProxied { new.ttl = DNSRecord.shortestTTL }
-            return new
-        }
+        change.added.map { Self.record($0, isProxied: change.keepsProxy) }
+    }
+
+    private static func record(_ record: DNSRecord, isProxied: Bool) -> Cloudflare.Record {
+        var converted = Cloudflare.Record(
+            id: record.id,
+            type: record.type,
+            name: record.name,
+            content: record.value,
+            proxied: isProxied,
+            comment: record.comment
+        )
+        if !isProxied { converted.ttl = DNSRecord.shortestTTL }
+        return converted
     }
 }

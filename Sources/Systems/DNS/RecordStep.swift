@@ -29,11 +29,12 @@ struct RecordStep: ClusterStep {
             if !records.result.contains(where: { $0.isAddress || $0.isAlias }) {
                 return Change(.remove, "remove the DNS records of \(records.name)", details: details)
             }
+            let proxy = records.endsProxy ? ", and Cloudflare's proxy no longer caches or protects this name" : ""
             return Change(
                 records.removed.isEmpty ? .create : .change,
                 "\(records.name) → this estate",
                 details: details,
-                caution: takesOver ? "Trivet did not create the records that it replaces" : nil
+                caution: takesOver ? "Trivet did not create the records that it replaces\(proxy)" : nil
             )
         }
     }

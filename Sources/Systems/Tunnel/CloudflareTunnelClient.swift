@@ -210,9 +210,9 @@ extension CloudflareTunnelClient {
             try await call(.tunnel, "closing the private network") { try await client.close(network: route.id) }
         case .point(let name, let old): try await point(name, instead: old, goal, state)
         case .remove(let record):
-            guard let zone = state.zone(of: record.name), let id = record.id else { return }
+            guard let zone = state.zone(of: record.name) else { return }
             try await call(.records, "removing the record of \(record.name)") {
-                try await client.change(Cloudflare.RecordChanges(gone: [id]), of: zone.id)
+                try await client.change(Cloudflare.RecordChanges(old: [record]), of: zone.id)
             }
         case .delete(let tunnel):
             try await call(.tunnel, "deleting the tunnel") {
@@ -222,12 +222,12 @@ extension CloudflareTunnelClient {
         }
     }
 
-    /// Replaces the estate's DNS records for a host name with other records, in one atomic change.
+    /// Replaces the estate's DNS records for a host name with other records, in one batch.
     func replaceOwnRecords(of name: String, with records: [Cloudflare.Record], _ state: TunnelState) async throws {
-        let own = state.records.filter { $0.name == name }.compactMap(\.id)
+        let own = state.records.filter { $0.name == name }
         guard let zone = state.zone(of: name), !own.isEmpty else { return }
         try await call(.records, "restoring the DNS records for \(name)") {
-            try await client.change(Cloudflare.RecordChanges(gone: own, new: records), of: zone.id)
+            try await client.change(Cloudflare.RecordChanges(old: own, new: records), of: zone.id)
         }
     }
 
@@ -243,7 +243,7 @@ extension CloudflareTunnelClient {
             comment: goal.mark
         )
         try await call(.records, "creating the DNS record for \(name)") {
-            try await client.change(Cloudflare.RecordChanges(gone: old.compactMap(\.id), new: [record]), of: zone.id)
+            try await client.change(Cloudflare.RecordChanges(old: old, new: [record]), of: zone.id)
         }
     }
 

@@ -38,12 +38,12 @@ extension Cloudflare.Client {
             new.ttl = 60
             try await change(Cloudflare.RecordChanges(new: [new]), of: zone.id)
         } else if !isPresent, !existing.isEmpty {
-            try await change(Cloudflare.RecordChanges(gone: existing.compactMap(\.id)), of: zone.id)
+            try await change(Cloudflare.RecordChanges(old: existing), of: zone.id)
         }
         return true
     }
 
-    /// Applies a batch of DNS record changes atomically.
+    /// Applies all changes of a batch, or none.
     package func change(_ changes: Cloudflare.RecordChanges, of zone: String) async throws {
         try await perform(.post, "/zones/\(zone)/dns_records/batch", changes)
     }
