@@ -41,7 +41,7 @@ import Testing
 
     @Test func `data outside named volumes gets one warning`() {
         let cases: [String: Int] = [
-            "'postgres:18-alpine', volumes: ['v:/var/lib/postgresql/data']": 1,
+            "'postgres:18-alpine', volumes: ['v:/data']": 1,
             "'postgres:18', volumes: ['v:/var/lib/postgresql']": 0,
             "'postgres:17-alpine', volumes: ['v:/var/lib/postgresql']": 1,
             "'pgvector/pgvector:0.8.0-pg17', volumes: ['v:/var/lib/postgresql/data/']": 0,
@@ -54,6 +54,19 @@ import Testing
                 $0.text.contains("neither moved")
             }
             #expect(warnings.count == count, "\(keys)")
+        }
+    }
+
+    @Test func `a PostgreSQL 18 with a volume at the directory of earlier versions is an error`() {
+        let cases: [String: Int] = [
+            "'postgres:18-alpine'": 1, "postgres": 1, "'pgvector/pgvector:pg18'": 1, "'postgres:17'": 0,
+            "'postgres:bullseye'": 0, "'postgres:18', environment: [PGDATA=/var/lib/postgresql/data]": 0,
+        ]
+        for (keys, count) in cases {
+            let service = "app: { image: \(keys), volumes: ['v:/var/lib/postgresql/data'] }"
+            let faults = checked(["compose.yaml": "services:\n  \(service)\nvolumes: { v: {} }"]).faults
+            let refusals = faults.filter { $0.problem.contains("refuse to start") }
+            #expect(faults.count == count && refusals.count == count, "\(keys)")
         }
     }
 }

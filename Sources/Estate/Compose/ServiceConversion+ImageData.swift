@@ -19,6 +19,8 @@ extension ServiceConversion {
         var directory: String
         /// The image's `VOLUME`. Unless it is mounted itself, it hides any mount of a directory above it.
         var volume: String
+        /// The directory of earlier versions, at which a mount keeps the image from starting.
+        var formerDirectory: String?
 
         var isInVolume: Bool { Paths.isWithin(directory, volume) }
 
@@ -27,9 +29,23 @@ extension ServiceConversion {
         }
     }
 
-    func warnOfUnmountedData() {
+    func checkImageData() {
         let place: Cursor = cursor.mappingValue("volumes") ?? cursor
+        if let target = refusedMount {
+            place.fault(
+                "PostgreSQL 18 and later refuse to start with a mount at `\(target)`",
+                "mount it at `\(Self.postgresHome)`. If it holds the data of an earlier version, name that version in `image`"
+            )
+        }
         for warning in unmountedDataWarnings { place.warn(warning) }
+    }
+
+    private var mountTargets: [String] { mounts.compactMap { $0["target"]?.text } }
+
+    /// The target of a mount with which the image's entry point does not start.
+    private var refusedMount: String? {
+        guard runsImagesServer, let former = imageData?.formerDirectory else { return nil }
+        return mountTargets.first { Paths.isWithin($0, former) && Paths.isWithin(former, $0) }
     }
 
     /// Describes each directory whose data would be lost, with a remedy.
@@ -42,9 +58,8 @@ extension ServiceConversion {
                 "the volume at `\(target)` has no name, so its files \(Self.loss); to keep them, use `NAME:\(target)`"
             )
         }
-        guard runsImagesServer, let data = imageData else { return warnings }
-        let targets: [String] = mounts.compactMap { $0["target"]?.text }
-        guard !targets.contains(where: { data.isKept(byMountAt: $0) }) else { return warnings }
+        guard runsImagesServer, refusedMount == nil, let data = imageData else { return warnings }
+        guard !mountTargets.contains(where: { data.isKept(byMountAt: $0) }) else { return warnings }
         let target = data.isInVolume ? data.volume : data.directory
         warnings.append(
             "the image keeps its data in `\(data.directory)`, where no volume of this service receives it, so these files \(Self.loss); mount a named volume at `\(target)`"
@@ -81,6 +96,11 @@ extension ServiceConversion {
         let volume = major < 18 ? "\(Self.postgresHome)/data" : Self.postgresHome
         let usual = major < 18 ? volume : "\(volume)/\(major)/docker"
         let directory: String = output["environment"]?["PGDATA"]?.text ?? usual
-        return Paths.isAbsolute(directory) ? ImageData(directory: stack.secrets.shown(directory), volume: volume) : nil
+        guard Paths.isAbsolute(directory) else { return nil }
+        var data = ImageData(directory: stack.secrets.shown(directory), volume: volume)
+        // A digest, or the tag of an old distribution, may still hold an earlier version. That must not be an error.
+        let isCertain = !digits.isEmpty || reference.digest == nil && ["latest", "alpine"].contains(version)
+        if major >= 18, isCertain, directory == usual { data.formerDirectory = "\(Self.postgresHome)/data" }
+        return data
     }
 }

@@ -58,7 +58,7 @@ extension StackConversion {
         addAliases(to: services)
         for service in services {
             service.resolveOwnNames()
-            service.warnOfUnmountedData()
+            service.checkImageData()
         }
     }
 
