@@ -68,6 +68,30 @@ import Testing
         #expect(doubts == [true, true, true, false])
     }
 
+    /// Each word is a side and the kinds of its messages. The exchanges are those of PostgreSQL 15.
+    @Test(arguments: [
+        ">PBES <12G >dd >c >S <CZ", ">PBES <12G >f >S <EZ", ">PBES <12G >d <E >S <Z", ">PBESdcS <12GEZZ",
+        ">Q <G >dc <CZ", ">PBEH <12G >dc <C >S <Z",
+    ])
+    func `a session is busy during a copy from the client, and idle after it`(exchange: String) {
+        var commits = CommitGuard()
+        _ = commits.readFromServer(ByteBuffer(bytes: Self.ready))
+        // A second round shows that the first has left no wrong count.
+        for _ in 1...2 {
+            for word in exchange.split(separator: " ") {
+                let kinds = word.unicodeScalars.dropFirst()
+                let bytes: [UInt8] = kinds.flatMap { Self.message($0, "I") }
+                if word.first == ">" {
+                    commits.readFromClient(ByteBuffer(bytes: bytes))
+                } else {
+                    _ = commits.readFromServer(ByteBuffer(bytes: bytes))
+                }
+                let isIdle = commits.isIdle
+                #expect(isIdle == (word.last == "Z"), "after \(word)")
+            }
+        }
+    }
+
     @Test func `a primary with a successor gets no sessions, even while the successor does not respond`() {
         var choice = PrimaryChoice()
         choice.note("kestrel", timeline: 3)

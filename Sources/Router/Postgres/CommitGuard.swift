@@ -11,9 +11,16 @@ struct CommitGuard {
 
     private var fromClient = MessageScanner()
     private var fromServer = MessageScanner()
-    /// The client's messages that the server ends with ReadyForQuery. The login is the first.
+    /// The client's messages that the server may end with ReadyForQuery. The login is the first. The count must never be
+    /// too low, so it includes a Sync during a copy, to which the server responds only if the copy fails early.
     private var requests = 1
     private var responses = 0
+    /// The requests that still await ReadyForQuery, without the Sync messages during a copy.
+    private var pending = 1
+    /// The Sync messages since the last statement, which the server ignores if that statement has begun a copy.
+    private var recentSyncs = 0
+    /// Whether a statement of the extended protocol still lacks the Sync that ends it.
+    private var awaitsSync = false
     /// The number of the last response that is in doubt.
     private var lastInDoubt = 0
     private var isInTransaction = false
@@ -22,13 +29,28 @@ struct CommitGuard {
     private(set) var isCancelling = false
 
     /// Whether the session can be closed without interrupting a statement or a transaction.
-    var isIdle: Bool { responses >= requests && !isInTransaction }
+    var isIdle: Bool { pending == 0 && !awaitsSync && !isInTransaction }
 
     mutating func readFromClient(_ bytes: ByteBuffer) {
+        typealias Kind = PostgresMessage.Kind
         var rest = bytes
         while let kind = fromClient.nextMessage(in: &rest, keepsEnd: { _ in false }) {
-            typealias Kind = PostgresMessage.Kind
-            if kind == Kind.query || kind == Kind.sync || kind == Kind.functionCall { requests += 1 }
+            switch kind {
+            case Kind.query, Kind.sync, Kind.functionCall:
+                requests += 1
+                pending += 1
+                recentSyncs = kind == Kind.sync ? recentSyncs + 1 : 0
+                awaitsSync = false
+            case Kind.execute:
+                recentSyncs = 0
+                awaitsSync = true
+            case Kind.copyData, Kind.copyDone, Kind.copyFail:
+                guard recentSyncs > 0 else { continue }
+                pending = max(0, pending - recentSyncs)
+                recentSyncs = 0
+                awaitsSync = true
+            default: break
+            }
         }
     }
 
@@ -44,6 +66,7 @@ struct CommitGuard {
             switch kind {
             case Kind.ready:
                 responses += 1
+                pending = max(0, pending - 1)
                 isInTransaction = fromServer.end.last != UInt8(ascii: "I")
             case Kind.backendKey: key = fromServer.end
             case Kind.notice where fromServer.end.suffix(Self.warningEnd.count).elementsEqual(Self.warningEnd):

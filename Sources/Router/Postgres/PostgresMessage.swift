@@ -11,6 +11,10 @@ struct PostgresMessage {
         static let notice = UInt8(ascii: "N")
         static let ready = UInt8(ascii: "Z")
 
+        static let copyData = UInt8(ascii: "d")
+        static let copyDone = UInt8(ascii: "c")
+        static let copyFail = UInt8(ascii: "f")
+        static let execute = UInt8(ascii: "E")
         static let functionCall = UInt8(ascii: "F")
         static let password = UInt8(ascii: "p")
         static let query = UInt8(ascii: "Q")
