@@ -56,7 +56,8 @@ struct TokenCommand: AsyncParsableCommand {
                 The token is not shown again. Store it as the pipeline's secret TRIVET_TOKEN, and deploy with:
 
                   curl --http1.1 --fail-with-body --no-buffer -sS --retry 5 --retry-delay 3 --retry-all-errors \
-                    --connect-timeout 10 --speed-time 30 --header "Authorization: Bearer $TRIVET_TOKEN" \
+                    --location --max-redirs 0 --connect-timeout 10 --speed-time 30 \
+                    --header "Authorization: Bearer $TRIVET_TOKEN" \
                     --data "image=$IMAGE:$TAG" --data "id=$JOB_ID" \#(issued.url)
                 """#
             )
