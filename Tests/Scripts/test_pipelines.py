@@ -4,6 +4,7 @@ import http.server
 import os
 import re
 import subprocess
+import tempfile
 import threading
 import unittest
 from pathlib import Path
@@ -38,3 +39,16 @@ class Pipelines(unittest.TestCase):
             call = re.search(r'curl --http1.*?"id=\$\w+"', text, re.DOTALL).group()
             result = shell(f"{call} --retry 0 http://127.0.0.1:{server.server_port}/")
             self.assertEqual(result.returncode, 47, result.stderr)
+
+    def test_the_gitlab_jobs_stop_at_an_outdated_commit(self):
+        repository = self.enterContext(tempfile.TemporaryDirectory())
+        commit = "git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m."
+        history = shell(f"cd {repository}; git init -q -b main; {commit}; {commit}; git rev-list HEAD")
+        jobs = re.findall(r'title=".gitlab-ci.yml".*?\n  script:\s+- (.*?)\n', GUIDE, re.DOTALL)
+        self.assertEqual(len(jobs), 2)
+        for first_step in jobs:
+            results = [
+                shell(first_step, CI_REPOSITORY_URL=repository, CI_COMMIT_BRANCH="main", CI_COMMIT_SHA=name).returncode
+                for name in history.stdout.split()
+            ]
+            self.assertEqual(results, [0, 1])
