@@ -3,12 +3,12 @@ export DEBIAN_FRONTEND=noninteractive
 rm -f /etc/apt/apt.conf.d/99mmdebstrap
 apt-get install -y -q --no-install-recommends --download-only "$@"
 
-# Ways in beside root: one that may use sudo, one that may not.
-for user in admin nosudo; do
-    useradd --create-home --shell /bin/bash "$user"
-    install -d -m 700 -o "$user" -g "$user" "/home/$user/.ssh"
-    install -m 600 -o "$user" -g "$user" /dev/null "/home/$user/.ssh/authorized_keys"
-done
+# The login of Debian's cloud image, and a locale that translates messages and writes a comma in numbers.
+useradd --create-home --shell /bin/bash admin
+install -d -m 700 -o admin -g admin /home/admin/.ssh
+install -m 600 -o admin -g admin /dev/null /home/admin/.ssh/authorized_keys
+echo 'de_DE.UTF-8 UTF-8' > /etc/locale.gen
+locale-gen
 echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/admin
 chmod 440 /etc/sudoers.d/admin
 install -d -m 700 /root/.ssh

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// Configures a lab host's name, SSH keys and DNS resolver before its first boot.
+/// Does to a lab host what a provider does before a server's first boot.
 struct FirstBootSetup {
     let lab: Lab
     let paths: LabPaths
@@ -19,12 +19,11 @@ struct FirstBootSetup {
         let place = paths.host(host.name, of: lab.name)
         guard !FileManager.default.fileExists(atPath: place.machineID) else { return }
         try await Self.makeKey(place.hostKey, comment: "root@\(host.name)")
-        try write("\(host.name)\n", place.root + "/etc/hostname")
-        try write("127.0.0.1 localhost\n127.0.1.1 \(host.name)\n", place.root + "/etc/hosts")
+        try deliver(host.delivery, into: place.root)
         try FileManager.default.removeIfPresent(place.root + "/etc/resolv.conf")
         try write(try resolver(), place.root + "/etc/resolv.conf")
         try copyHostKey(place)
-        try authorize(place)
+        try authorize(place, host.delivery)
         if let settings = lab.clockSettings(of: host) {
             let directory = place.root + "/etc/chrony/conf.d"
             try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
@@ -36,10 +35,30 @@ struct FirstBootSetup {
         try write(identity, place.machineID)
     }
 
+    private func deliver(_ delivery: Delivery, into root: String) throws {
+        let files = FileManager.default
+        try write("\(delivery.hostname)\n", root + "/etc/hostname")
+        let ownName = delivery.isCloudImage ? "" : "127.0.1.1 \(delivery.hostname)\n"
+        try write("127.0.0.1 localhost\n\(ownName)", root + "/etc/hosts")
+        for path in ["/etc/localtime", "/etc/default/locale"] { try files.removeIfPresent(root + path) }
+        let zone = "/usr/share/zoneinfo/\(delivery.timeZone)"
+        try files.createSymbolicLink(atPath: root + "/etc/localtime", withDestinationPath: zone)
+        for path in ["/etc/locale.conf", "/etc/default/locale"] { try write("LANG=\(delivery.locale)\n", root + path) }
+        if delivery.isCloudImage {
+            let lists = root + "/var/lib/apt/lists"
+            for name in try FileSystem.names(in: lists) where name.contains("_") {
+                try files.removeItem(atPath: "\(lists)/\(name)")
+            }
+        } else {
+            let passwords = "PasswordAuthentication yes\nPermitRootLogin yes\n"
+            try write(passwords, root + "/etc/ssh/sshd_config.d/50-cloud-init.conf")
+        }
+    }
+
     /// Collects a virtual machine's files in the host's `root` directory, from where they are copied to its disk.
     func configureVirtualMachine(_ host: LabHost) async throws {
         let place = paths.host(host.name, of: lab.name)
-        for directory in ["/etc/ssh", "/etc/network", "/root/.ssh", "/home/admin/.ssh", "/home/nosudo/.ssh"] {
+        for directory in ["/etc/ssh/sshd_config.d", "/etc/default", "/etc/network", "/root/.ssh", "/home/admin/.ssh"] {
             try FileManager.default.createDirectory(atPath: place.root + directory, withIntermediateDirectories: true)
         }
         try await writeInitialFiles(host)
@@ -65,11 +84,14 @@ struct FirstBootSetup {
         }
     }
 
-    private func authorize(_ place: HostPaths) throws {
+    private func authorize(_ place: HostPaths, _ delivery: Delivery) throws {
         let key = try String(contentsOfFile: paths.key(lab.name) + ".pub", encoding: .utf8)
-        for home in ["/root", "/home/admin", "/home/nosudo"] {
-            try write(key, "\(place.root)\(home)/.ssh/authorized_keys")
-        }
+        let advice = #"echo 'Please login as the user \"admin\" rather than the user \"root\".';echo;exit 142"#
+        try write(
+            delivery.isCloudImage ? "command=\"\(advice)\" \(key)" : key,
+            place.root + "/root/.ssh/authorized_keys"
+        )
+        if delivery.isCloudImage { try write(key, place.root + "/home/admin/.ssh/authorized_keys") }
     }
 
     /// Overwrites a file in place, so that it keeps its owner.

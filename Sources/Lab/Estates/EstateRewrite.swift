@@ -5,8 +5,8 @@ import Planning
 /// Rewrites `trivet.yaml` to use a lab's hosts, network and certificate authority, and preserves most other lines.
 package enum EstateRewrite {
     /// The keys that the lab's copy comments out. The copy has the estate's name and secrets, so it would otherwise
-    /// write to the real backups and change the real cloud account.
-    private static let disabledKeys: Set<String?> = ["backup", "cloud"]
+    /// write to the real backups, change the real cloud account, and send real alerts and heartbeats.
+    private static let disabledKeys: Set<String?> = ["backup", "cloud", "notify"]
 
     /// - Throws: ``Failure`` if the text is not a YAML mapping or has no `hosts` key.
     package static func rewrite(_ text: String, for lab: Lab) throws -> String {
@@ -17,7 +17,6 @@ package enum EstateRewrite {
                 next: "run `trivet check` to find the error"
             )
         }
-        let service = root["network"]?["service"]?.text
         var blocks = blocks(
             of: root.entries,
             lines: text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
@@ -29,7 +28,7 @@ package enum EstateRewrite {
             blocks[place].replace(with: edge)
         }
         for index in blocks.indices where disabledKeys.contains(blocks[index].key) { blocks[index].commentOut() }
-        let network = self.network(lab, service: service)
+        let network = self.network(lab, as: root["network"]) + egress(lab)
         if let place = blocks.firstIndex(where: { $0.key == "network" }) {
             blocks[hosts].replace(with: self.hosts(lab, as: root["hosts"]))
             blocks[place].replace(with: network)
@@ -43,7 +42,7 @@ package enum EstateRewrite {
     /// Generates a minimal `trivet.yaml` for a lab that was created without an estate.
     package static func minimal(_ lab: Lab) -> String {
         let head = ["estate: \(lab.name)", timeoutFactor(lab), ""].compactMap(\.self)
-        let lines = head + hosts(lab) + [""] + network(lab, service: nil)
+        let lines = head + hosts(lab) + [""] + network(lab)
         return lines.joined(separator: "\n") + "\n"
     }
 
@@ -61,14 +60,23 @@ package enum EstateRewrite {
                 let device = lab.isVirtual(host) ? QEMUCommands.diskInside : BootCommands.diskInside
                 let disk = lab.network.isRented ? "{ file: \(CephFile.smallest >> 30)G }" : device
                 let disks = hasDisks ? ", disks: [\(disk)]" : ""
-                return "  \(host.name): { ssh: root@\(host.outsideAddress), address: \(host.privateAddress)\(disks) }"
+                return "  \(host.name): { ssh: \(host.login), address: \(host.privateAddress)\(disks) }"
             }
     }
 
-    private static func network(_ lab: Lab, service: String?) -> [String] {
+    private static func network(_ lab: Lab, as written: YAMLNode? = nil) -> [String] {
         let range = lab.network.isRented ? "{ wireguard: \(lab.network.privateRange) }" : lab.network.privateRange
         let lines = ["network:", "  private: \(range)", "  admin: [\(lab.network.machineOutside)]"]
-        return lines + (service.map { ["  service: \($0)"] } ?? [])
+        return lines
+            + ["ssh", "metadata", "service"].compactMap { key in written?[key]?.text.map { "  \(key): \($0)" } }
+    }
+
+    /// Keeps the copy's containers inside the lab, because they have the real credentials for mail and other services.
+    private static func egress(_ lab: Lab) -> [String] {
+        [
+            "  # Containers reach nothing outside the lab. Delete the next line to let them send real mail and requests.",
+            "  egress: [\(lab.network.outsideRange), \(lab.network.privateRange)]",
+        ]
     }
 
     /// Generates an `edge:` section that uses the lab's ACME server, so that a lab never contacts Cloudflare or a

@@ -46,7 +46,7 @@ package enum QEMUCommands {
     package static func writeInitialFiles(disk: String, from directory: String) -> Command {
         let script = """
             mount -o loop "$1" /mnt
-            rm -f /mnt/etc/resolv.conf
+            rm -f /mnt/etc/resolv.conf /mnt/etc/localtime /mnt/etc/default/locale
             cp -r "$2/." /mnt
             umount /mnt
             """

@@ -14,7 +14,24 @@ package enum NetworkCommands {
     package static func plug(_ host: LabHost) -> [Command] {
         [ip("netns", "add", host.machine), ip("-n", host.machine, "link", "set", "lo", "up")]
             + Side.allCases.flatMap { plug(host, $0) }
-            + [ip("-n", host.machine, "route", "add", "default", "via", host.network.machineOutside)]
+            + [
+                ip(
+                    "-n",
+                    host.machine,
+                    "route",
+                    "add",
+                    "default",
+                    "via",
+                    host.network.machineOutside,
+                    "dev",
+                    Side.outside.interface,
+                    "onlink"
+                )
+            ]
+    }
+
+    private static func address(of host: LabHost, on side: Side) -> String {
+        "\(host.network.address(host.place, on: side))/\(side == .outside && host.delivery.hasSingleAddress ? 32 : 24)"
     }
 
     private static func plug(_ host: LabHost, _ side: Side) -> [Command] {
@@ -30,7 +47,7 @@ package enum NetworkCommands {
         ]
         guard side == .outside || !host.network.isRented else { return pair }
         return pair + [
-            ip("-n", space, "addr", "add", "\(host.network.address(host.place, on: side))/24", "dev", side.interface),
+            ip("-n", space, "addr", "add", address(of: host, on: side), "dev", side.interface),
             ip("-n", space, "link", "set", side.interface, "up"),
         ] + (shorter ?? [])
     }
@@ -64,7 +81,7 @@ package enum NetworkCommands {
             \(host.network.isRented ? "" : inside)
             allow-hotplug \(Side.outside.interface)
             iface \(Side.outside.interface) inet static
-                address \(host.outsideAddress)/24
+                address \(address(of: host, on: .outside))
                 gateway \(host.network.machineOutside)
 
             """
@@ -110,23 +127,28 @@ package enum NetworkCommands {
     {
         let table = "bridge \(network.table)"
         let side = network.betweenHosts
-        let elements = Set(
-            pairs.flatMap { one, other in
-                [(one, other), (other, one)].map { "\"\($0.cable(side))\" . \"\($1.cable(side))\"" }
-            }
-        ).sorted()
+        let directions = pairs.flatMap { [($0, $1), ($1, $0)] }
+        let sets: KeyValuePairs<String, [String]> = [
+            "apart": directions.map { "\"\($0.cable(side))\" . \"\($1.cable(side))\"" },
+            // A host with a /32 address sends everything to its gateway, which is this machine.
+            "unrouted": directions.map { "\"\($0.cable(side))\" . \(network.address($1.place, on: side))" },
+        ]
         var lines = [
             "add table \(table)",
             "add set \(table) apart { type ifname . ifname; }",
             "add chain \(table) links { type filter hook forward priority 0; }",
             "flush chain \(table) links",
             "add rule \(table) links iifname . oifname @apart drop",
+            "add set \(table) unrouted { type ifname . ipv4_addr; }",
+            "add chain \(table) gateway { type filter hook input priority 0; }",
+            "flush chain \(table) gateway",
+            "add rule \(table) gateway iifname . ip daddr @unrouted drop",
         ]
         if network.mtu != nil {
             lines.append("add rule \(table) links ip saddr \(network.privateRange) ip frag-off & 0x3fff != 0 drop")
         }
-        if !elements.isEmpty {
-            let list = "element \(table) apart { \(elements.joined(separator: ", ")) }"
+        for (name, elements) in sets where !elements.isEmpty {
+            let list = "element \(table) \(name) { \(Set(elements).sorted().joined(separator: ", ")) }"
             // Add the elements before deleting them, because nftables fails to delete a missing element.
             lines += apart ? ["add \(list)"] : ["add \(list)", "delete \(list)"]
         }

@@ -24,14 +24,11 @@ package struct BaseSystem: Sendable, Equatable, Codable {
         self.kind = kind
     }
 
-    /// The packages that are installed in every base system.
-    package static let included = [
-        "systemd-sysv", "openssh-server", "iproute2", "ca-certificates", "dbus", "iputils-ping", "kmod", "procps",
-        "sudo",
-    ]
+    /// The packages that every base system has beyond Debian's essential ones. Debian's cloud image has them all.
+    package static let included = ["systemd-sysv", "openssh-server", "iproute2", "sudo", "locales", "tzdata"]
 
-    /// All packages that Trivet may install, so that `trivet apply` downloads nothing, plus `curl` for the tests.
-    package var packages: [String] { AllSystems.packages(for: release.rawValue, on: .own) + ["curl"] }
+    /// All packages that Trivet may install, so that `trivet apply` downloads nothing.
+    package var packages: [String] { AllSystems.packages(for: release.rawValue, on: .own) }
 
     /// The name of the cache directory. It includes a hash of the build scripts and packages, so changes cause a
     /// rebuild.

@@ -65,6 +65,9 @@ package struct LabHost: Sendable, Equatable {
 
     package var privateAddress: String { network.privateAddress(place) }
     package var outsideAddress: String { network.outsideAddress(place) }
+    package var delivery: Delivery { Delivery(place: place) }
+    /// The host's SSH login, such as `root@198.18.1.1`.
+    package var login: String { "\(delivery.user)@\(outsideAddress)" }
     /// The name of the host's network namespace, cgroup, and container or virtual machine.
     package var machine: String { "tl\(network.number)-\(name)" }
     /// Returns the name of the host's veth or TAP device on this machine. Linux allows at most 15 characters.

@@ -12,6 +12,8 @@ package struct LabHostStatus: Sendable, Equatable, Codable {
     package var cut: [String]
     package var outside: String
     package var `private`: String
+    /// The SSH login, such as `root@198.18.1.1`.
+    package var login: String?
     package var release: String
     /// The host's virtualisation type: `container`, `kvm` or `emulation`.
     package var machine: String
@@ -45,6 +47,7 @@ extension Lab {
                     cut: cut.map { $0 == .inside ? "private" : "outside" },
                     outside: host.outsideAddress,
                     private: host.privateAddress,
+                    login: host.login,
                     release: system.description,
                     machine: (isVirtual(host) ? virtualMachines?.accelerator.rawValue : nil) ?? "container",
                     since: age.map { Date(timeIntervalSinceNow: -Double($0)) },
