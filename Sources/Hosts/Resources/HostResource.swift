@@ -22,8 +22,10 @@ extension Resource {
         case .program(let value): value
         case .repository(let value): value
         case .retired(let value): value
+        case .sshLogins(let value): value
         case .stack(let value): value
         case .sysctl(let value): value
+        case .timeZone(let value): value
         case .unit(let value): value
         case .user(let value): value
         }

@@ -22,20 +22,36 @@ extension Packages: BatchObservedResource {
             what: "finishing an interrupted installation failed"
         )
         var result = try await Self.attempt(names, removing: allowed)
+        var updateErrors = ""
         if !result.succeeded {
-            await report("updating the package lists")
-            _ = try await Shell.run(Apt.command("apt-get", ["update", "-q"]))
+            updateErrors = try await Self.updateLists(report: report)
             result = try await Self.attempt(names, removing: allowed)
         }
         guard result.succeeded else {
             throw Failure(
                 .refused,
                 "installing \(names.joined(separator: ", ")) failed",
-                words: Failure.tail(result.errors.isEmpty ? result.output : result.errors, lines: 8),
+                words: Failure.tail(updateErrors + (result.errors.isEmpty ? result.output : result.errors), lines: 8),
                 next:
-                    "run `apt-get install \(names.joined(separator: " "))` on the host to see the error, then run `trivet apply` again"
+                    "run `apt-get update && apt-get install \(names.joined(separator: " "))` on the host to see the error, then run `trivet apply` again"
             )
         }
+    }
+
+    /// Updates the package lists, and returns APT's complaints. APT does not wait for the lock on the lists, which a
+    /// new server's own first update holds.
+    static func updateLists(
+        run: (Command) async throws -> CommandResult = { try await Shell.run($0) },
+        report: @escaping Reporter
+    ) async throws -> String {
+        await report("updating the package lists")
+        var errors = ""
+        try await Stopwatch().poll(within: .seconds(600), every: .seconds(2), telling: report) {
+            errors = try await run(Apt.command("apt-get", ["update", "-q"])).errors
+            return errors.contains("Could not get lock") ? .waiting("waiting for another run of APT") : .done(())
+        } late: { _ in
+        }
+        return errors
     }
 
     /// Installs packages after a simulated run, because APT removes any package that conflicts with a new one.

@@ -40,7 +40,8 @@ package struct Connector: Sendable {
     }
 
     private func command(for host: Host, script: String, terminal: Bool, settings: [String]) -> Command {
-        let asRoot = Self.asRoot(script)
+        // Trivet parses the messages and numbers that programs print. A person at a terminal keeps the host's locale.
+        let asRoot = Self.asRoot(terminal ? script : "export LC_ALL=C.UTF-8 LANGUAGE=\n\(script)")
         guard host.ssh != .local else { return Command("sh", ["-c", asRoot]) }
         return ssh(to: host.ssh, settings: settings, terminal: terminal, running: "sh -c \(Quote.shell(asRoot))")
     }

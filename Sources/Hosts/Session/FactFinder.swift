@@ -28,6 +28,7 @@ enum FactFinder {
             memoryBytes: memory(),
             kernelHasCeph: kernelHasCeph()
         )
+        facts.timeZone = HostTimeZone.current
         facts.trivetVersion = TrivetVersion.current.number
         facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
         facts.vpnInterfaces = try await vpnInterfaces

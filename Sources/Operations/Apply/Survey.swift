@@ -68,7 +68,9 @@ package struct Survey: Sendable {
         plan.obstacles += await RetiredKeys.obstacles(to: plan, in: design, hosts)
         let rules = await RuleCheck.run(design, on: hosts)
         plan.obstacles += rules.failures
-        let warnings = await networkWarnings(about: plan, in: design, hosts) + differences.warnings
+        let warnings =
+            await networkWarnings(about: plan, in: design, hosts) + differences.warnings
+            + SharedTimeZone(design).warnings
         let all: [String] =
             warnings + rules.warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
         plan.warnings = all.isEmpty ? nil : all

@@ -57,7 +57,10 @@ package struct Facts: Sendable, Equatable, Codable {
         }
     }
 
+    /// The kernel's hostname. It identifies nothing, and only placement constraints refer to it.
     package var hostname: String
+    /// The name of the host's time zone, or nil if it cannot be told.
+    package var timeZone: String?
     /// The names in the agent's settings, or nil if the host has never had an agent.
     package var identity: Identity?
     /// The names of the Ceph monitors that have data on the host.

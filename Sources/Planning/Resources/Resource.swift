@@ -58,8 +58,10 @@ package enum Resource: Sendable, Equatable, Codable {
     case program(Program)
     case repository(Repository)
     case retired(Retired)
+    case sshLogins(SSHLogins)
     case stack(Stack)
     case sysctl(Sysctl)
+    case timeZone(HostTimeZone)
     case unit(Unit)
     case user(User)
 
@@ -77,8 +79,10 @@ package enum Resource: Sendable, Equatable, Codable {
         case .program(let value): value
         case .repository(let value): value
         case .retired(let value): value
+        case .sshLogins(let value): value
         case .stack(let value): value
         case .sysctl(let value): value
+        case .timeZone(let value): value
         case .unit(let value): value
         case .user(let value): value
         }

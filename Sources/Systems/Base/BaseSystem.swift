@@ -7,8 +7,12 @@ package enum BaseSystem: System {
     package static let name = SystemName("base")
 
     /// The packages on every host. netbase provides protocol names, so that nftables lists rules as they were loaded.
-    /// zstd handles compressed database dumps.
-    private static let packages = ["chrony", "unattended-upgrades", "procps", "kmod", "netbase", "rsync", "zstd"]
+    /// zstd handles compressed database dumps. Docker only recommends ca-certificates, without which it pulls nothing.
+    /// `systemd-run --wait` needs dbus.
+    private static let packages = [
+        "chrony", "unattended-upgrades", "procps", "kmod", "netbase", "rsync", "zstd", "ca-certificates", "tzdata",
+        "dbus",
+    ]
     /// The time daemons that chrony replaces. Debian allows only one at a time.
     private static let timeServices = ["systemd-timesyncd", "ntp", "ntpsec", "openntpd"]
 
@@ -20,19 +24,14 @@ package enum BaseSystem: System {
             .block(TextBlock("/etc/hosts", hostNames(of: design.estate))),
             .file(File("/etc/chrony/conf.d/trivet.conf", SealedText(clocks(host, design.estate)))),
             .file(File("/etc/apt/apt.conf.d/60trivet", SealedText(upgrades))),
-            .packages(Packages("base", packageNames(for: design.estate), replacing: ["chrony": timeServices])),
+            .packages(Packages("base", packages, replacing: ["chrony": timeServices])),
             .unit(Unit("chrony.service", watches: ["/etc/chrony/conf.d/trivet.conf"])),
             .file(File("/etc/systemd/journald.conf.d/trivet.conf", SealedText(journal))),
             .unit(Unit("systemd-journald.service", watches: ["/etc/systemd/journald.conf.d/trivet.conf"])),
             .modules(KernelModules("base", ["overlay", "br_netfilter"])),
             .sysctl(Sysctl("base", kernel)),
             .address(ServiceAddress(design.estate.network.service)),
-        ] + cloudInitNames(on: host, in: design) + Weights.resources
-    }
-
-    private static func packageNames(for estate: Estate) -> [String] {
-        let usesZones = estate.timezone != nil || estate.database?.namedTimeZones.isEmpty == false
-        return usesZones ? packages + ["tzdata"] : packages
+        ] + SharedTimeZone(design).resources(for: host) + cloudInitNames(on: host, in: design) + Weights.resources
     }
 
     /// Adds the host names to cloud-init's template too. With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from
