@@ -226,12 +226,14 @@ let package = Package(
             files: [
                 "Backups/Dumps/client-mariadb.sh", "Backups/Dumps/client-postgres.sh", "Backups/Dumps/dump-client.sh",
                 "Backups/backups.sh", "Database/dump.sh",
-                "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/relay.sh", "Failover/lead.sh",
+                "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/records.sh", "Edge/relay.sh",
+                "Failover/lead.sh",
                 "Failover/resume-nodes.sh",
                 "ImageUpdates/copies.sh", "Mesh/mesh.sh", "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml",
                 "Monitoring/Rules/mariadb-alerts.yml", "Monitoring/Rules/postgres-alerts.yml",
-                "Postgres/archive.sh", "Postgres/postgres.sh", "Registry/cleanup.sh", "Registry/image.sh",
+                "Postgres/archive.sh", "Postgres/postgres.sh", "Registry/builder.sh", "Registry/cleanup.sh",
+                "Registry/image.sh",
                 "Servers/install.sh",
                 "Servers/servers.sh",
                 "Stacks/seed.sh", "Storage/ceph.sh", "Storage/ceph-file.sh", "Storage/osd-disk.sh",
@@ -270,7 +272,7 @@ let package = Package(
         ),
         .target(
             name: "TestSupport",
-            dependencies: ["Hosts", "Planning", "Estate", "Timeouts"],
+            dependencies: ["Hosts", "Planning", "Estate", "EngineTypes", "Timeouts"],
             path: "Tests/TestSupport",
             swiftSettings: settings
         ),

@@ -86,6 +86,7 @@ extension Workspace {
         let running = lastImages
         return stacks.map { stack in
             var stack = stack
+            if running.keys.contains(where: { $0.hasPrefix("\(stack.name)_") }) { stack.isRecovered = true }
             for index in stack.services.indices {
                 let service = stack.services[index]
                 guard let last = running["\(stack.name)_\(service.name)"].map(ImageReference.origin) else { continue }

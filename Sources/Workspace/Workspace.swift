@@ -64,7 +64,8 @@ package struct Workspace: Sendable {
     /// The SSH connector for this estate. It gets `network.admin`, so that errors can list the addresses that the
     /// firewall allows.
     package var connector: Connector {
-        Connector(directory: directory, admin: (try? estate())?.network.adminRanges)
+        let network = (try? estate())?.network
+        return Connector(directory: directory, admin: network?.ssh == .anywhere ? nil : network?.adminRanges)
     }
 
     /// A file reader that refuses the operator's keys.

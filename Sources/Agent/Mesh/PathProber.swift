@@ -18,13 +18,10 @@ final class PathProber: Sendable {
     private static let (request, reply) = (UInt8(0), UInt8(1))
 
     private let probe: PathProbe
-    private let port: Int
+    private var port: Int { probe.port }
     private let paths = Mutex<[String: PathProbe.Path]>([:])
 
-    init(_ probe: PathProbe, port: Int = Mesh.port) {
-        self.probe = probe
-        self.port = port
-    }
+    init(_ probe: PathProbe) { self.probe = probe }
 
     /// Returns the path to each target that has responded.
     func run() async throws -> [String: PathProbe.Path] {
@@ -56,7 +53,7 @@ final class PathProber: Sendable {
         } catch {
             throw Failure(
                 .refused,
-                "UDP port \(port), which WireGuard needs, cannot be opened",
+                "UDP port \(port), which the hosts need, cannot be opened",
                 words: "\(error)",
                 next: "stop the program that `ss -ulpn` shows at that port"
             )

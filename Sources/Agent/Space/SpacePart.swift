@@ -1,6 +1,7 @@
 import AgentAPI
 import Engines
 import FoundationEssentials
+import Hosts
 import Hummingbird
 import Planning
 import Platform
@@ -24,7 +25,10 @@ struct SpacePart: AgentPart {
             probe: HostDiskProbe(images: { await place.path() }),
             dependencies: SpaceGuard.Dependencies(
                 pruneLogs: { try await LogPruning.run() },
-                pruneBuilds: { try await slow.pruneBuildCache(unusedFor: "1h") },
+                pruneBuilds: {
+                    let own = try await Shell.check(ImageScript.clearCache).lines.first.flatMap { Int($0) }
+                    return try await slow.pruneBuildCache(unusedFor: "1h") + (own ?? 0)
+                },
                 files: { await storage.status()?.space }
             ),
             journal: context.journal,

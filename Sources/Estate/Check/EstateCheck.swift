@@ -49,6 +49,7 @@ package enum EstateCheck {
         addStacks(of: estate, files: files, secrets: secrets, places: reading.places, to: &result)
         let made = Set(result.stacks.flatMap(\.networks))
         for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
+        result.faults += unconfinedStacks(of: estate, result.stacks, places: reading.places)
         result.notes += unmatchedNamespaces(of: estate, result.stacks, places: reading.places)
         result.faults += duplicateVolumes(result.stacks, places: reading.places)
         result.faults += jobs(of: estate, result.stacks, places: reading.places)
@@ -127,6 +128,18 @@ package enum EstateCheck {
                     "rename one of the volumes, or mark it `external: true` in one of the stacks"
                 )
             }
+        }
+    }
+
+    /// Refuses the stacks that `network.egress` cannot limit, because the firewall takes their traffic for the host's.
+    private static func unconfinedStacks(of estate: Estate, _ stacks: [Stack], places: KeyPositions) -> [Fault] {
+        guard estate.network.egress != nil else { return [] }
+        return stacks.filter { $0.isPausedInFile != true && $0.services.contains(where: \.hasHostNetwork) }.map {
+            places.fault(
+                at: "network.egress",
+                "the stack `\($0.name)` uses the host's network, so its connections cannot be limited",
+                "set `paused: true` for the stack, or remove `egress`"
+            )
         }
     }
 

@@ -43,6 +43,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var builds: [ServiceBuild]?
     /// Whether a recovered service keeps its last image, because the files to build it from are missing.
     package var lacksSourceCode: Bool?
+    /// Whether the stack ran in the estate that is being recovered.
+    package var isRecovered: Bool?
     /// The value of ``sharing``, which stacks from older versions lack.
     var storedSharing: StackSharing?
 

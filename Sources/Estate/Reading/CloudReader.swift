@@ -76,10 +76,10 @@ extension EstateValidator {
                 "add `cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
             )
         }
-        if estate.network.admin.isEmpty {
+        if estate.network.admin.isEmpty, estate.network.ssh != .anywhere {
             (root["network"] ?? first.ssh).fault(
                 "the firewall of new servers would lock you out, because `network.admin` allows no IPv4 address to use SSH",
-                "add your own IPv4 address: `network: { admin: [198.51.100.7] }`"
+                "set `network.ssh: anywhere`, or add your own IPv4 address: `network: { admin: [198.51.100.7] }`"
             )
         }
         let range = estate.network.privateRange

@@ -1,7 +1,12 @@
 extension EstateValidator {
     /// Checks that the hosts of a WireGuard mesh can find each other, and that SSH does not depend on the mesh.
     func mesh() {
-        guard estate.network.isMesh, let range = estate.network.privateRange else { return }
+        guard estate.network.isMesh, let range = estate.network.privateRange else {
+            for written in hosts where written.host.endpoint != nil {
+                written.cursor.fault("only WireGuard uses `endpoint`", "remove it, or set `network.private: wireguard`")
+            }
+            return
+        }
         for written in hosts {
             let host = written.host
             if host.server != nil {
@@ -14,6 +19,8 @@ extension EstateValidator {
                     "`\(inside)` is inside the mesh's range \(range), so the host would depend on the mesh to be reached",
                     "use the host's public address, or another range such as `private: { wireguard: 10.79.0.0/16 }`"
                 )
+            } else if estate.hosts.contains(where: { $0.endpoint != nil }) {
+                privateEndpoint(of: written)
             } else {
                 endpoint(of: written)
             }
@@ -22,8 +29,21 @@ extension EstateValidator {
     }
 
     private func outerAddresses(of host: Host) -> [String] {
-        guard case .remote(_, let place, _) = host.ssh else { return estate.publicAddresses(of: host) }
-        return [place] + estate.publicAddresses(of: host)
+        let known = estate.publicAddresses(of: host) + [host.endpoint].compactMap(\.self)
+        guard case .remote(_, let place, _) = host.ssh else { return known }
+        return [place] + known
+    }
+
+    /// A host without an endpoint would send from its public address, which the other hosts' firewalls drop.
+    private func privateEndpoint(of written: ParsedHost) {
+        let remedy = "give it its own address in the provider's private network, such as `endpoint: 10.0.0.2`"
+        guard let own = written.host.endpoint else {
+            return written.cursor.fault("the host has no `endpoint`, although other hosts have one", remedy)
+        }
+        guard let twin = estate.hosts.first(where: { $0.endpoint == own }), twin.name != written.host.name else {
+            return
+        }
+        written.cursor.fault("the host has the same `endpoint` as `\(twin.name)`", remedy)
     }
 
     private func endpoint(of written: ParsedHost) {

@@ -69,6 +69,12 @@ struct EstateValidator {
                 written.ssh.fault("`\(written.host.ssh)` is already the SSH target of the host `\(other)`", remedy)
             }
             seen[target] = seen[target] ?? written.host.name
+            if written.host.ssh == .local, estate.network.ssh != nil {
+                written.ssh.fault(
+                    "`network.ssh` turns passwords off, and Trivet cannot test your key on a host that it does not log in to",
+                    "use an SSH login for this host, or remove `network.ssh`"
+                )
+            }
         }
     }
 

@@ -57,6 +57,9 @@ enum HostsReader {
         else { return nil }
         var host = Host(name: entry.key, ssh: ssh, address: given ?? singleHostAddress, disks: disks, labels: labels)
         host.server = server
+        host.endpoint = mapping["endpoint"]?.address(
+            "an address in the provider's network, such as `endpoint: 10.0.0.2`"
+        )
         host.fileBytes = fileBytes
         host.writtenPublicAddresses = mapping["public"].map(publicAddresses)
         return ParsedHost(host: host, cursor: entry.value, ssh: login, address: address)
@@ -67,7 +70,7 @@ enum HostsReader {
         let user = "include the user in the login, such as `ssh: debian@203.0.113.11`"
         return entry.value.mapping(
             "`\(entry.key): \(example)`",
-            known: ["ssh", "address", "public", "disks", "labels", "server"],
+            known: ["ssh", "address", "public", "endpoint", "disks", "labels", "server"],
             remedies: ["port": port, "user": user]
         )
     }

@@ -3,7 +3,7 @@ enum NetworkReader {
         guard
             let mapping = cursor.mapping(
                 "`network: { private: 10.0.0.0/24 }`",
-                known: ["private", "admin", "open", "vpn", "service"]
+                known: ["private", "ssh", "admin", "open", "vpn", "service", "egress", "metadata"]
             )
         else { return Network() }
         let admin = (mapping["admin"]?.list("a list of outside addresses, such as `admin: [203.0.113.7/32]`") ?? [])
@@ -19,6 +19,15 @@ enum NetworkReader {
             service: mapping["service"]?.address("one address, such as `service: 10.77.255.1`") ?? Network().service
         )
         network.isMesh = isMesh
+        network.ssh = mapping["ssh"]?.text(
+            "`ssh: anywhere`, or `ssh: admin` for the addresses under `admin`",
+            where: { Network.SSHAccess(rawValue: $0) != nil },
+            { "`\($0)` is not a valid value for `ssh`" }
+        ).flatMap(Network.SSHAccess.init)
+        network.egress = mapping["egress"]?.list("a list of ranges, such as `egress: [203.0.113.0/24]`")?.compactMap(
+            range
+        )
+        network.allowsMetadata = mapping["metadata"]?.flag() ?? false
         return network
     }
 

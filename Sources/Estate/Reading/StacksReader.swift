@@ -3,7 +3,7 @@ import Escaping
 enum StacksReader {
     private static let keys = [
         "compose", "routes", "private_ports", "public_ports", "update", "env", "volumes", "metrics", "paused", "from",
-        "reads", "dumps",
+        "reads", "dumps", "published",
     ]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
@@ -47,6 +47,7 @@ enum StacksReader {
             $0.text("a path")
         }
         stack.isPaused = mapping["paused"]?.flag() ?? false
+        stack.isPublished = mapping["published"]?.flag()
         stack.from = mapping["from"]?.text(
             "the old server, such as `from: root@old.example`",
             where: { SSHTarget(login: $0) != nil },

@@ -42,7 +42,9 @@ package struct Constraint: Sendable {
 
     /// Returns advice for the operator when no host satisfies the constraint.
     package func remedy(hosts: [String]) -> String {
-        guard let label, isEqual, label != Labels.host else { return "change or remove it: the hosts are \(hosts.joined(separator: ", "))" }
+        guard let label, isEqual, label != Labels.host else {
+            return "change or remove it: the hosts are \(hosts.joined(separator: ", "))"
+        }
         return "set `labels: { \(label): \(value) }` in the estate file for one of \(hosts.joined(separator: ", "))"
     }
 }

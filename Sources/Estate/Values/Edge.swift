@@ -123,6 +123,7 @@ extension Estate {
         if let written = host.writtenPublicAddresses { return written }
         guard case .remote(_, let place, _) = host.ssh else { return [] }
         if IPv6Range.isAddress(place) { return IPv6Range(place).map { [$0.description] } ?? [] }
-        return AddressRange.address(place) != nil && network.privateRange?.contains(place) != true ? [place] : []
+        let isPrivate = network.privateRange?.contains(place) == true || place == host.endpoint
+        return AddressRange.address(place) != nil && !isPrivate ? [place] : []
     }
 }

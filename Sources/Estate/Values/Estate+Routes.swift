@@ -35,6 +35,14 @@ extension Estate {
         return acme.dns != nil || !RouteKey(name: name).isWildcard
     }
 
+    /// Whether the Internet reaches the edge.
+    package var isPublic: Bool { edge.acme != nil || edge.cloudflare?.zones.isEmpty == false }
+
+    /// Whether a name is closed to strangers as a whole, because it is private or has a login at Cloudflare.
+    package func restricts(_ name: String) -> Bool {
+        edge.internalNames.contains(name) || edge.cloudflare?.protected.contains { $0.hostName == name } == true
+    }
+
     var writtenRoutes: [WrittenRoute] {
         let ofStacks: [WrittenRoute] = stacks.flatMap(\.routes).map {
             WrittenRoute(key: $0.key, options: $0.options, directives: $0.directives)

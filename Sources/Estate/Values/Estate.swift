@@ -84,6 +84,8 @@ package struct Host: Sendable, Equatable, Codable {
     package var address: String
     /// The addresses under `public`, or nil if the key is absent. Use ``Estate/publicAddresses(of:)``.
     var writtenPublicAddresses: [String]?
+    /// The address in the provider's private network at which the host's WireGuard listens, or nil for its public one.
+    package var endpoint: String?
     /// The paths that are dedicated to Ceph: block devices under `/dev`, and ``CephFile/path``.
     package var disks: [String]
     /// The size of the ``CephFile`` in bytes, or nil if `disks` lists none.
@@ -107,6 +109,17 @@ package struct Host: Sendable, Equatable, Codable {
 
 /// The estate's network addresses and firewall rules.
 package struct Network: Sendable, Equatable {
+    /// The clients that may reach SSH. With either value, SSH accepts only keys.
+    package enum SSHAccess: String, Sendable, CaseIterable {
+        case anywhere, admin
+    }
+
+    /// Who may reach SSH. If it is nil, only ``admin`` may, and the SSH server keeps its own settings.
+    package var ssh: SSHAccess?
+    /// The only outside ranges to which the stacks' containers may connect, or nil for all.
+    package var egress: [AddressRange]?
+    /// Whether containers may reach the provider's metadata service.
+    package var allowsMetadata = false
     /// The private network that carries all traffic between hosts. It may be nil in a single-host estate.
     package var privateRange: AddressRange?
     /// Whether Trivet provides the private network, as a WireGuard ``Mesh``.
@@ -213,6 +226,8 @@ package struct StackSpec: Sendable, Equatable {
     package var from: String?
     /// Whether the stack is deployed without running its services and jobs.
     package var isPaused = false
+    /// Whether strangers may use the stack's routes. If it is nil, only a new third-party application is closed.
+    package var isPublished: Bool?
     /// The values for `${…}` in the Compose file, sorted by name. They override those in `.env`.
     package var environment: [EnvironmentValue]
     /// The volumes that have settings in the estate file, sorted by name. The Compose file may declare more.

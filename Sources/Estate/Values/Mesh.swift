@@ -1,4 +1,4 @@
-/// The WireGuard network that connects hosts without a private network. See docs/internals/mesh.md.
+/// The WireGuard network that encrypts the traffic between hosts. See docs/internals/mesh.md.
 package enum Mesh {
     package static let device = "trivet0"
     package static let port = 9743
@@ -16,13 +16,14 @@ package enum Mesh {
 }
 
 extension Estate {
-    /// The public address at which each host's WireGuard listens, by host name. All are of one family, preferably IPv4.
+    /// The address at which each host's WireGuard listens, by host name. All are of one family, preferably IPv4.
     /// It is nil if the hosts have no family in common.
     package var meshEndpoints: [String: String]? {
         for isIPv6 in [false, true] {
             var endpoints: [String: String] = [:]
             for host in hosts {
-                endpoints[host.name] = publicAddresses(of: host).first { IPv6Range.isAddress($0) == isIPv6 }
+                let own = host.endpoint.map { [$0] } ?? publicAddresses(of: host)
+                endpoints[host.name] = own.first { IPv6Range.isAddress($0) == isIPv6 }
             }
             if endpoints.count == hosts.count { return endpoints }
         }

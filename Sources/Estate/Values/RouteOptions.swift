@@ -50,6 +50,8 @@ package struct RouteOptions: Sendable, Hashable, Codable {
     package var allow: [String]?
     /// The people and groups who may use the route. An empty list admits nobody.
     package var login: [String]?
+    /// True if the route's stack is not published. Its ``login`` is then empty, and only an operator's link opens it.
+    package var isUnpublished: Bool?
     /// The path prefixes that need no login. They include the route's own path. See ``OpenPath``.
     package var openPaths: [String]?
     package var headers: [String: String]?

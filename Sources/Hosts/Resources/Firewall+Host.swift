@@ -44,7 +44,12 @@ extension Firewall: HostResource {
         let result = try await Shell.run(
             Command(Self.nft, ["-s", "list", "table"] + table.split(separator: " ").map(String.init))
         )
-        return result.succeeded ? result.output : nil
+        return result.succeeded ? Self.withoutCountedAddresses(result.output) : nil
+    }
+
+    /// Removes the elements of dynamic sets from a listing. They change with every connection, and are no drift.
+    static func withoutCountedAddresses(_ listing: String) -> String {
+        listing.replacing(/(flags dynamic[^{}]*?)\n\t+elements = \{[^}]*\}/) { $0.1 }
     }
 
     private var unitText: String {

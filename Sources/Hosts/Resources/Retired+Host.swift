@@ -22,6 +22,7 @@ extension Retired: HostResource {
         case KernelModules.kind: try HostFile.remove(KernelModules(name, []).path)
         case Mount.kind: try await Mount.retire(name)
         case Firewall.kind: try await Firewall.retire(name)
+        case SSHLogins.kind: try await SSHLogins.retire()
         case ServiceAddress.kind: try await ServiceAddress.retire(name)
         case Stack.kind: try await Self.removeStack(name, report: report)
         default: break

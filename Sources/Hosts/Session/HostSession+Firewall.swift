@@ -20,6 +20,21 @@ extension HostSession {
         throw lockedOut(refusal, isRestored: reply != nil)
     }
 
+    /// Throws unless a key alone opens a new connection. The session may share one that a password has opened.
+    func requireLoginByKey() async throws {
+        let settings = ["ControlPath=none", "PreferredAuthentications=publickey"]
+        let result = try await Shell.run(connector.ssh(to: host.ssh, settings: settings, running: "true"))
+        guard !result.succeeded else { return }
+        throw Failure(
+            .refused,
+            "passwords were not turned off, because a new login with a key failed",
+            host: host.name,
+            words: Failure.tail(result.errors, lines: 2),
+            next:
+                "install your key with `\(connector.pasteable("ssh-copy-id", to: host.ssh))`, then run `trivet apply` again"
+        )
+    }
+
     /// Tries to open a new SSH connection, for up to half the time until the firewall's automatic rollback.
     ///
     /// - Returns: the last message of `ssh`, or nil once a connection has reached the host's SSH server.

@@ -20,6 +20,7 @@ extension HostSession {
         if case .firewall(let firewall) = resource {
             return try await apply(firewall, change, system: system, report: report)
         }
+        if case .sshLogins = resource { try await requireLoginByKey() }
         if resource.isLimitedByProgress {
             _ = try await receive(.apply(resource, change, system), report: report, chunk: { _ in })
             return

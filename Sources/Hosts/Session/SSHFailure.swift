@@ -25,12 +25,17 @@ package enum SSHFailure {
             )
         }
         // ssh exits with 255 on its own errors. Any other status, and its output, comes from the remote command.
-        let cause = status == 255 ? causes(host, connector).first { words.contains($0.mark) } : nil
+        let expired = Cause(
+            mark: "Password change required",
+            what: "the password of \(host.ssh) has expired, which blocks logins with a key too",
+            next: "log in once and set a new one: \(connector.pasteable("ssh", to: host.ssh))"
+        )
+        let cause = (status == 255 ? causes(host, connector) : [expired]).first { words.contains($0.mark) }
         let login = connector.pasteable("ssh", to: host.ssh)
         let next =
             status == 255
             ? "try it by hand: \(login)"
-            : "if the server asks for another user, set that user in hosts.\(host.name).ssh. Otherwise try it by hand: \(login)"
+            : "if the server asks for another user, set that user in \(placeOfLogin(host)). Otherwise try it by hand: \(login)"
         return Failure(
             .unreachable,
             cause?.what ?? "the connection to \(host.ssh) ended (ssh status \(status))",
@@ -44,7 +49,7 @@ package enum SSHFailure {
     package static func explain(_ result: CommandResult, host: Host, connector: Connector) -> Failure {
         let words = result.lines.last?.split(separator: " ").map(String.init) ?? []
         guard words.first != Bootstrap.noSudo else { return noSudo(words.last ?? "the user", host: host) }
-        return explain(result.errors, status: result.status, host: host, connector: connector)
+        return explain(result.output + result.errors, status: result.status, host: host, connector: connector)
     }
 
     /// Whether the host's own SSH server, rather than a jump host, responded and refused the login.

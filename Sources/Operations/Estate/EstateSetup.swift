@@ -113,13 +113,13 @@ package struct EstateSetup {
 
         hosts:
           box: local                    # this machine; for remote servers, use lines like these instead:
-          # kestrel: { ssh: root@203.0.113.11, address: 10.0.0.2 }
-          # merlin:  { ssh: root@203.0.113.12, address: 10.0.0.3 }
-          # osprey:  { ssh: root@203.0.113.13, address: 10.0.0.4 }
+          # kestrel: { ssh: root@203.0.113.11 }
+          # merlin:  { ssh: root@203.0.113.12 }
+          # osprey:  { ssh: root@203.0.113.13 }
 
         # network:
-        #   private: 10.0.0.0/24        # all traffic between hosts uses this network
-        #   admin: [198.51.100.7]       # outside addresses that may reach SSH
+        #   private: wireguard          # encrypt all traffic between hosts
+        #   ssh: anywhere               # SSH accepts only keys, from any address
 
         # stacks:
         #   site:

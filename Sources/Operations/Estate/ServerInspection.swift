@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Hosts
 import Planning
@@ -16,14 +17,12 @@ struct ServerInspection: Sendable {
         let known = KnownHosts(directory: directory)
         for offer in try await each(hosts, known.scan) { try known.pin(offer, asking: dialogue) }
         dialogue.say("inspecting \(logins.joined(separator: ", "))")
-        let servers = try await each(hosts) {
-            ServerSurvey(login: $0.ssh, output: try await run(ServerSurvey.script, on: $0))
-        }
+        let servers = try await each(hosts, survey)
         // Each server is looked for by the one before it.
         let reached = try await each(Array(servers.indices)) { index -> [ServerSurvey.Attachment] in
-            let (server, searcher) = (servers[index], hosts[(index + hosts.count - 1) % hosts.count])
+            let (server, searcher) = (servers[index], servers[(index + hosts.count - 1) % hosts.count])
             guard hosts.count > 1, servers.allSatisfy({ !$0.attachments.isEmpty }) else { return [] }
-            return server.attachments(confirmedBy: try await run(server.searchScript, on: searcher))
+            return server.attachments(confirmedBy: try await run(server.searchScript, as: searcher.login))
         }
         let proposal = EstateProposal(name: estate, servers: servers, reached: reached)
         guard proposal.obstacles.isEmpty else { throw Failures(all: proposal.obstacles) }
@@ -39,10 +38,26 @@ struct ServerInspection: Sendable {
             )
         }
         guard faults.isEmpty else { throw Failures(all: faults) }
-        return logins.compactMap(SSHTarget.init(remote:)).map { Host(name: $0.description, ssh: $0, address: "") }
+        return logins.compactMap(SSHTarget.init(remote:)).map(host)
     }
 
-    private func run(_ script: String, on host: Host) async throws -> String {
+    private static func host(_ login: SSHTarget) -> Host { Host(name: login.description, ssh: login, address: "") }
+
+    /// Inspects a server. On a cloud image, root's key only names the user to log in as, so that user is tried next.
+    private func survey(_ host: Host) async throws -> ServerSurvey {
+        do {
+            return ServerSurvey(login: host.ssh, output: try await run(ServerSurvey.script, as: host.ssh))
+        } catch let failure as Failure {
+            guard let user = failure.words?.bytes(after: "Please login as the user \"")?.bytes(before: "\""),
+                let login = SSHTarget(remote: "\(user)@\(host.ssh.description.bytes(after: "@") ?? host.name)")
+            else { throw failure }
+            dialogue.say("\(host.ssh) asks for the user \(user.visible), so Trivet logs in as \(login)")
+            return ServerSurvey(login: login, output: try await run(ServerSurvey.script, as: login))
+        }
+    }
+
+    private func run(_ script: String, as login: SSHTarget) async throws -> String {
+        let host = Self.host(login)
         let connector = Connector(directory: directory)
         let result = try await programs.run(connector.command(for: host, script: script))
         guard result.succeeded else { throw SSHFailure.explain(result, host: host, connector: connector) }

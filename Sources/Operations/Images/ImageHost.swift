@@ -63,19 +63,22 @@ struct ImageHost: Sendable {
         }
     }
 
-    /// Installs `docker-buildx` on first use. Since Debian 13 it is a separate 60 MB package, which only build hosts
-    /// need.
+    /// Installs what only build hosts need, on first use. Since Debian 13 `docker-buildx` is a separate 60 MB package.
+    /// BuildKit runs Git for an `ADD` from a repository.
     private static func installBuilder(on host: String, of hosts: any HostAccess, report: @escaping Reporter)
         async throws
     {
         let look = """
             [ -x /usr/libexec/docker/cli-plugins/docker-buildx ] ||
-            case $(docker version --format '{{.Client.Version}}') in 20.*) ;; *) docker buildx version ;; esac
+            case $(docker version --format '{{.Client.Version}}') in 20.*) ;; *) docker buildx version > /dev/null ;; esac ||
+            echo docker-buildx
+            [ -x /usr/bin/git ] || echo git
             """
-        guard try await !hosts.run(Command("sh", ["-c", look]), on: host).succeeded else { return }
+        let missing = try await hosts.run(Command("sh", ["-c", look]), on: host).lines
+        guard !missing.isEmpty else { return }
         try await hosts.apply(
-            .packages(Packages("builder", ["docker-buildx"])),
-            Change(.create, "install docker-buildx"),
+            .packages(Packages("builder", missing)),
+            Change(.create, "install \(missing.joined(separator: ", "))"),
             system: RegistrySystem.name,
             on: host
         ) { await report("\(host): \($0) (first build only)") }

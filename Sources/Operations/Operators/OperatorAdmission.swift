@@ -39,11 +39,11 @@ package struct OperatorAdmission: Workflow {
             return "\(name) can log in to all hosts, and read the secrets."
         }
         if let estateText { try workspace.write(estateText) }
-        if addresses.isEmpty {
+        if addresses.isEmpty, estate.network.ssh != .anywhere {
             say(
                 "The firewall admits SSH only from `network.admin`. To add an address, repeat this command with --from."
             )
-        } else {
+        } else if !addresses.isEmpty {
             // The agents' settings list these addresses too.
             let firewall = Selection(only: [ServersSystem.name, FirewallSystem.name, AgentsSystem.name])
             try await EstateChange(context, selection: firewall, hostNames: [], takesOver: false).apply(timeout: 300)

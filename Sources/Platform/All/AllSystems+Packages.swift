@@ -19,6 +19,7 @@ extension AllSystems {
                 name: "all",
                 hosts: hosts,
                 database: DatabaseSpec(engine: .galera),
+                edge: EdgeSpec(acme: ACMESpec()),
                 monitoring: MonitoringSpec(),
                 backup: BackupSpec(target: .directory("/mnt"))
             ),

@@ -16,6 +16,8 @@ inventory() {
     systemctl -q is-active firewalld && echo 'firewall firewalld'
     nft --terse list ruleset | topic nft
     grep -qx filter /proc/net/ip_tables_names && iptables-legacy-save -t filter | grep -E '^(:|-A )INPUT ' | topic iptables
+    # Oracle's images have such rules, but not nft, and nft does not show their verdict.
+    iptables-nft-save -t filter | grep -E '^(:|-A )INPUT ' | topic iptables
     true
 } 2> /dev/null
 

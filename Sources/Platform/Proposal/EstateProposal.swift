@@ -32,7 +32,6 @@ package struct EstateProposal {
     package var publicAddresses: [String] { servers.compactMap(\.publicAddress) }
 
     private var needsCeph: Bool { servers.count >= StorageEngine.minimumHosts }
-    private var needsMesh: Bool { servers.count > 1 && shared == nil }
 
     /// The reasons why these servers cannot form an estate.
     package var obstacles: [Failure] {
@@ -63,6 +62,13 @@ package struct EstateProposal {
                 next: "work in that estate's directory, or get it back from a backup with `trivet recover`"
             )
         }
+        guard server.hasIPv4Route else {
+            return Failure(
+                .invalid,
+                "the server has no IPv4 route to the Internet, so its containers and builds would have no network",
+                next: "order an IPv4 address for it, or a NAT gateway"
+            )
+        }
         if let twin = servers[..<index].first(where: {
             $0.addresses == server.addresses && $0.hostKeys == server.hostKeys
         }) {
@@ -75,7 +81,9 @@ package struct EstateProposal {
         return Failure(
             .invalid,
             "Ceph cannot store data here: the server has no empty disk, and its system disk \(reason)",
-            next: "attach an empty disk, or use a server with at least 40 GB of ext4 or XFS"
+            words: server.skippedDisks.isEmpty
+                ? nil : server.skippedDisks.map { "skipped \($0)" }.joined(separator: "\n"),
+            next: "attach an empty disk or erase one, or use a server with at least 40 GB of ext4 or XFS"
         )
     }
 
@@ -102,7 +110,18 @@ package struct EstateProposal {
 extension EstateProposal {
     /// One line for each choice.
     package var choices: [String] {
-        storageChoices + [networkChoice, adminChoice, Self.edgeChoice].compactMap(\.self) + warnings
+        storageChoices + skippedDisks + [networkChoice, Self.sshChoice, Self.edgeChoice].compactMap(\.self) + warnings
+    }
+
+    private var skippedDisks: [String] {
+        let lines = zip(hostNames, servers).flatMap { host, server in
+            let unused = needsCeph ? [] : server.emptyDevices.map { "\($0.path), which only Ceph could use" }
+            return (server.skippedDisks + unused).map { "\(host) skips \($0)." }
+        }
+        guard needsCeph, lines.contains(where: { $0.containsBytes("is not empty") }) else { return lines }
+        return lines + [
+            "To give Ceph a disk that is not empty, list it under `disks`, and erase it with `trivet host wipe`."
+        ]
     }
 
     private var storageChoices: [String] {
@@ -120,12 +139,18 @@ extension EstateProposal {
 
     private var networkChoice: String? {
         guard servers.count > 1 else { return nil }
-        if let range = shared?.first?.range { return "The servers reach each other in the private network \(range)." }
-        return "The servers share no private network, so WireGuard connects them over UDP port \(Mesh.port)."
+        let path = shared?.first.map { "their private network \($0.range)" } ?? "the Internet"
+        return "WireGuard encrypts the traffic between the servers, over \(path) and UDP port \(Mesh.port)."
     }
 
-    private var adminChoice: String {
-        "Only your own address may use SSH. Add others, or your provider's range, if that address changes."
+    private static let sshChoice = "SSH accepts only keys, from any address, with a limit on attempts."
+
+    /// The lines that show how to close SSH to other addresses.
+    private var narrowing: [String] {
+        [
+            "# If your own address never changes, these lines instead close SSH to all others:", "# ssh: admin",
+            "# admin: [\((admin.isEmpty ? ["198.51.100.7"] : admin).joined(separator: ", "))]",
+        ]
     }
 
     private static let edgeChoice = "Let's Encrypt provides the certificates for HTTPS."
@@ -142,15 +167,19 @@ extension EstateProposal {
     package var text: String {
         func comment(_ line: String?) -> [String] { line.map { ["# \($0)"] } ?? [] }
         var lines = ["# Reference: docs/reference/estate-file.md", "estate: \(name)", ""]
-        lines += storageChoices.flatMap(comment) + ["hosts:"] + servers.indices.map(hostLine) + ["", "network:"]
+        lines +=
+            (storageChoices + skippedDisks).flatMap(comment) + ["hosts:"] + servers.indices.map(hostLine) + [
+                "", "network:",
+            ]
         if let range = privateNetwork { lines += comment(networkChoice).map { "  \($0)" } + ["  private: \(range)"] }
-        lines += comment(adminChoice).map { "  \($0)" } + ["  admin: [\(admin.joined(separator: ", "))]", ""]
+        lines += (comment(Self.sshChoice) + ["ssh: anywhere"] + narrowing).map { "  \($0)" } + [""]
         lines += comment(Self.edgeChoice) + ["edge: acme", ""]
         return lines.joined(separator: "\n")
     }
 
     private var privateNetwork: String? {
-        guard needsMesh else { return servers.count > 1 ? shared?.first?.range.description : nil }
+        // Some providers put all their customers into one private network, so that is never trusted by itself.
+        guard servers.count > 1 else { return nil }
         let used = servers.flatMap(\.addresses) + servers.compactMap(\.client)
         let ranges = ([Mesh.defaultRange] + (79...99).map { "10.\($0).0.0/16" }).compactMap(AddressRange.init)
         guard let free = ranges.first(where: { !used.contains(where: $0.contains) }), free != ranges.first else {
@@ -163,7 +192,7 @@ extension EstateProposal {
         let server = servers[index]
         let login = server.login.description
         var fields = ["ssh: \(login.containsBytes("[") ? Quote.yaml(login) : login)"]
-        if servers.count > 1, let shared { fields.append("address: \(shared[index].address)") }
+        if servers.count > 1, let shared { fields.append("endpoint: \(shared[index].address)") }
         if let address = server.publicAddress, address != server.loginAddress { fields.append("public: \(address)") }
         if needsCeph {
             let devices = server.emptyDevices.map { $0.path.containsByte(of: ",:") ? Quote.yaml($0.path) : $0.path }

@@ -54,6 +54,20 @@ package struct ServerSurvey: Sendable {
         }
     }
 
+    /// Describes each disk that Ceph does not get, such as `/dev/sdb (40 GiB), which is not empty (ext4)`.
+    var skippedDisks: [String] {
+        let small = pairs("device").filter { _, path in !emptyDevices.contains { $0.path == path } }
+            .map { [$0, $1, "is smaller than \(ByteCount.text(CephFile.smallest)) or has an unusable name"] }
+        return ((topics["skipped"] ?? []) + small).filter { $0.count > 2 }.compactMap { words in
+            // A boot partition of one megabyte is not worth a line.
+            guard let bytes = Int(words[0]), bytes >= 1 << 30 else { return nil }
+            return "\(words[1]) (\(ByteCount.text(bytes))), which \(words.dropFirst(2).joined(separator: " "))"
+        }
+    }
+
+    /// Whether the server reaches the Internet over IPv4, which is all that containers have.
+    var hasIPv4Route: Bool { pairs("route").contains { $0.1 == "default" } }
+
     /// The address in the login, unless that is a name.
     var loginAddress: String? {
         guard case .remote(_, let place, _) = login else { return nil }

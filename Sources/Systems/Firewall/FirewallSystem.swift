@@ -11,7 +11,10 @@ package enum FirewallSystem: System {
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         let rules = ruleset(for: host, of: design.estate, facts: design.facts[host.name])
-        return [.packages(Packages("firewall", ["nftables"])), .firewall(Firewall(table: table, ruleset: rules))]
+        let logins: [Resource] = design.estate.network.ssh == nil ? [] : [.sshLogins(SSHLogins())]
+        return logins + [
+            .packages(Packages("firewall", ["nftables"])), .firewall(Firewall(table: table, ruleset: rules)),
+        ]
     }
 
     /// Renders a host's nftables rules. The default policy is drop, and no other table, not even Docker's, can accept a
@@ -32,6 +35,7 @@ package enum FirewallSystem: System {
             table \(table) {
             \tset hosts { type ipv4_addr; elements = { \(hosts) }; }
             \tset admin { type ipv4_addr; flags interval; auto-merge;\(admin.isEmpty ? "" : " elements = { \(admin) };") }
+            \(estate.network.ssh == .anywhere ? attemptSets : "")\
 
             \tchain input {
             \t\ttype filter hook input priority filter - 5; policy drop;
@@ -52,6 +56,7 @@ package enum FirewallSystem: System {
 
             \tchain forward {
             \t\ttype filter hook forward priority filter - 5; policy drop;
+            \t\t\(segmentLimit)
             \t\tct state established,related accept
             \t\tiifname { "docker0", "docker_gwbridge", "br-*", "veth*" } jump containers
             \(inside.map { "\t\tiifname \"\($0)\" ip saddr @hosts accept\n" } ?? "")\
@@ -60,9 +65,10 @@ package enum FirewallSystem: System {
 
             \tchain containers {
             \t\tct status dnat drop
-            \(estate.cloud == nil ? "" : "\t\tip daddr 169.254.169.254 drop\n")\
+            \(metadataRules(estate.network))\
             \t\tip daddr @hosts tcp dport != \(ports) drop
             \t\tip daddr @hosts meta l4proto != tcp drop
+            \(outerAddressRules(estate, sshPorts: sshPorts) + egressRules(estate.network))\
             \t\taccept
             \t}
             \(connector(estate, sshPorts: sshPorts))\
@@ -92,18 +98,14 @@ package enum FirewallSystem: System {
         estate.publicPorts.isEmpty ? "" : "\t\ttcp dport \(set(estate.publicPorts.map(\.number))) accept\n"
     }
 
+    /// Docker's bridges assume packets of 1,500 bytes. On a narrower uplink, downloads would hang.
+    private static let segmentLimit = "tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu"
+
     private static let dhcpAnswers = """
         \t\tudp dport 546 ip6 saddr fe80::/10 accept
         \t\tiifname != \(containers) udp sport 67 udp dport 68 accept
 
         """
-
-    /// Renders the rules that allow SSH. Each IPv6 range gets its own rule, because nftables refuses an anonymous set
-    /// whose ranges overlap.
-    private static func ssh(_ network: Network, ports: [Int]) -> String {
-        let sources = ["ip saddr @admin"] + network.adminIPv6.map { "ip6 saddr \($0)" }
-        return sources.map { source in "\t\ttcp dport \(set(ports)) \(source) accept\n" }.joined()
-    }
 
     /// Renders the rules for `network.open`. Traffic for a task is forwarded, and matched by its original destination
     /// port. The input chain admits the ports too, for services on the host network. A host without a task then refuses
@@ -149,7 +151,7 @@ package enum FirewallSystem: System {
             """
     }
 
-    private static func set(_ ports: [Int]) -> String {
+    static func set(_ ports: [Int]) -> String {
         ports.count == 1 ? "\(ports[0])" : "{ \(ports.map(String.init).joined(separator: ", ")) }"
     }
 
@@ -219,6 +221,7 @@ package enum FirewallSystem: System {
     }
 
     private static func admits(_ client: String, to estate: Estate, facts: Facts) -> Bool {
-        facts.isClientTheHostItself || estate.network.isAdmin(client) || estate.hosts.contains { $0.address == client }
+        estate.network.ssh == .anywhere || facts.isClientTheHostItself || estate.network.isAdmin(client)
+            || estate.hosts.contains { $0.address == client }
     }
 }

@@ -22,31 +22,48 @@ package struct PathProbe: Sendable, Codable {
     /// Identifies the packets of this probe. A host ignores all others.
     package var token: String
     package var targets: [String]
-    /// Whether the host uses WireGuard's port, so that the others can reach it.
+    package var port: Int
+    /// Whether the host uses that port, so that the others can reach it.
     package var listens: Bool
     package var isIPv6: Bool
 }
 
-/// The results of a UDP test between the hosts, which runs before a new host joins the mesh.
+/// The results of a UDP test between the hosts, which runs before a new host joins the estate.
 struct MeshPaths: Sendable {
+    /// The UDP traffic that carries the connections between hosts.
+    enum Carrier: Sendable {
+        case wireGuard, overlay
+
+        var port: Int { self == .wireGuard ? Mesh.port : 4789 }
+        var remedy: String {
+            self == .wireGuard
+                ? "allow UDP port \(port) between the hosts in your provider's firewall"
+                : "allow all TCP and UDP traffic between the hosts' private addresses in your provider's firewall"
+        }
+    }
+
     struct Pair: Sendable {
         var names: String
         /// The better direction, or nil if no packet returned.
         var path: PathProbe.Path?
-        /// Whether both hosts used WireGuard's port, so that firewalls treated the packets like WireGuard's.
+        /// Whether both hosts used the carrier's port, so that firewalls treated the packets like its own.
         var isExact: Bool
     }
 
-    static let remedy = "allow UDP port \(Mesh.port) between the hosts' public addresses in your provider's firewall"
     /// The longest round trip in microseconds that gets no warning. Data centres in one region stay below it.
     private static let nearby = 5000
 
+    var carrier = Carrier.wireGuard
     var pairs: [Pair] = []
     var failures: [Failure] = []
 
     /// Probes the paths to the newcomers. One that already has Trivet's firewall can only send.
-    static func measure(among members: [MeshMember], newcomers: Set<String>, _ hosts: any HostAccess) async -> MeshPaths
-    {
+    static func measure(
+        _ carrier: Carrier,
+        among members: [MeshMember],
+        newcomers: Set<String>,
+        _ hosts: any HostAccess
+    ) async -> MeshPaths {
         let listeners = newcomers.filter { host in
             hosts.facts(of: host)?.manifest.contains { $0.resource.kind == Firewall.kind } == false
         }
@@ -56,7 +73,13 @@ struct MeshPaths: Sendable {
         let isIPv6 = members.contains { IPv6Range.isAddress($0.endpoint) }
         let answers = await hosts.each(members.map(\.host)) { host -> [String: PathProbe.Path] in
             let targets = members.filter { $0.host != host && listeners.contains($0.host) }.map(\.endpoint)
-            let probe = PathProbe(token: token, targets: targets, listens: listeners.contains(host), isIPv6: isIPv6)
+            let probe = PathProbe(
+                token: token,
+                targets: targets,
+                port: carrier.port,
+                listens: listeners.contains(host),
+                isIPv6: isIPv6
+            )
             let body = String(decoding: try JSONEncoder().encode(probe), as: UTF8.self)
             let answer = try await hosts.agent(AgentRequest("GET", "", body: body, to: .paths), on: host, within: 20)
             return try JSONDecoder().decode([String: PathProbe.Path].self, from: Data(answer.utf8))
@@ -65,7 +88,7 @@ struct MeshPaths: Sendable {
         let pairs = tested.map { one, other in
             let found = [answers.byHost[one.host]?[other.endpoint], answers.byHost[other.host]?[one.endpoint]]
             return Pair(
-                names: "\(one.host) and \(other.host)",
+                names: "\(one.host) (\(one.endpoint)) and \(other.host) (\(other.endpoint))",
                 path: found.compactMap(\.self).min { $0.microseconds < $1.microseconds },
                 isExact: listeners.contains(one.host) && listeners.contains(other.host)
             )
@@ -74,7 +97,7 @@ struct MeshPaths: Sendable {
             let sources = answers.byHost.values.compactMap { $0[member.endpoint]?.source }
             return sources.first { $0 != member.endpoint }.map { strayPackets(of: member, from: $0) }
         }
-        return MeshPaths(pairs: pairs, failures: strays)
+        return MeshPaths(carrier: carrier, pairs: pairs, failures: strays)
     }
 
     /// The other hosts' firewalls would drop the packets of a host whose public address is a second or floating one.
@@ -83,15 +106,17 @@ struct MeshPaths: Sendable {
             .invalid,
             "the host sends its packets from \(source), but the other hosts expect \(member.endpoint)",
             host: member.host,
-            next: "list \(source) first under the host's `public`"
+            next: AddressRange.privateNetworks.contains { $0.contains(member.endpoint) }
+                ? "use \(source) in place of \(member.endpoint) in the estate file"
+                : "list \(source) first under the host's `public`"
         )
     }
 
     var obstacles: [Failure] {
         let blocked = pairs.filter { $0.path == nil && $0.isExact }.map {
-            Failure(.refused, "no UDP packet passes between \($0.names)", next: Self.remedy)
+            Failure(.refused, "no UDP packet passes between \($0.names)", next: carrier.remedy)
         }
-        let narrow = pairs.filter { $0.path?.carriesLargePackets == false }.map {
+        let narrow = pairs.filter { carrier == .wireGuard && $0.path?.carriesLargePackets == false }.map {
             Failure(
                 .refused,
                 "large UDP packets are lost between \($0.names), so connections through WireGuard would hang",
@@ -103,7 +128,7 @@ struct MeshPaths: Sendable {
 
     var warnings: [String] {
         let doubtful = pairs.filter { $0.path == nil && !$0.isExact }.map {
-            "No UDP packet passed between \($0.names). If WireGuard cannot connect them either, \(Self.remedy)."
+            "No UDP packet passed between \($0.names). If the apply cannot connect them either, \(carrier.remedy)."
         }
         let farthest = pairs.compactMap { pair in pair.path.map { (names: pair.names, time: $0.microseconds) } }
             .max { $0.time < $1.time }

@@ -5,7 +5,7 @@ package import Planning
 package struct MeshMember: Sendable, Equatable {
     var host: String
     var address: String
-    /// The public address at which the host's WireGuard listens.
+    /// The address at which the host's WireGuard listens.
     var endpoint: String
 }
 
@@ -32,7 +32,7 @@ package struct MeshStep: ClusterStep {
     let members: [MeshMember]
 
     package var subject: String { "the WireGuard mesh" }
-    package var hint: String { "\(MeshPaths.remedy), then run `trivet apply` again" }
+    package var hint: String { "\(MeshPaths.Carrier.wireGuard.remedy), then run `trivet apply` again" }
     package var stallTimeout: Duration { .seconds(30) }
     package var isPrerequisite: Bool { true }
 
@@ -45,7 +45,7 @@ package struct MeshStep: ClusterStep {
         }
         let newcomers = Set(read.byHost.filter { $0.value.key == nil }.keys)
         let reachable = members.filter { read.byHost[$0.host] != nil }
-        let paths = await MeshPaths.measure(among: reachable, newcomers: newcomers, hosts)
+        let paths = await MeshPaths.measure(.wireGuard, among: reachable, newcomers: newcomers, hosts)
         return State(hosts: read.byHost, paths: paths, failures: read.failures)
     }
 
@@ -54,7 +54,9 @@ package struct MeshStep: ClusterStep {
         let silent = unconnectedPairs(state)
         if decision.actions.isEmpty, !silent.isEmpty {
             decision.waiting = "a handshake between \(silent.joined(separator: ", "))"
-            decision.warnings = silent.map { "WireGuard does not connect \($0): \(MeshPaths.remedy)." }
+            decision.warnings = silent.map {
+                "WireGuard does not connect \($0): \(MeshPaths.Carrier.wireGuard.remedy)."
+            }
         }
         decision.refusals = state.failures
         decision.obstacles = state.paths.obstacles + sharedKeys(state)

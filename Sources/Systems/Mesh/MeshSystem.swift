@@ -1,7 +1,7 @@
 package import Estate
 package import Planning
 
-/// Connects hosts that have no private network through WireGuard. ``MeshStep`` exchanges their keys.
+/// Connects the hosts through WireGuard. ``MeshStep`` exchanges their keys.
 package enum MeshSystem: System {
     package static let name = SystemName("mesh")
     package static let unit = "trivet-mesh.service"
@@ -25,7 +25,7 @@ package enum MeshSystem: System {
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {
         let estate = design.estate
-        guard estate.network.isMesh else { return nil }
+        guard estate.network.isMesh else { return estate.hosts.count > 1 ? PrivateNetworkCheck(estate.hosts) : nil }
         let endpoints = estate.meshEndpoints ?? [:]
         return MeshStep(
             members: estate.hosts.map {

@@ -1,4 +1,4 @@
-import Planning
+package import Planning
 
 /// The shell scripts that build or load an image on a host and push it to the estate's registry.
 package enum ImageScript {
@@ -48,13 +48,23 @@ package enum ImageScript {
     /// input must stay open, because closing it cancels the build and cleans up.
     ///
     /// - Parameter group: the control group with a low priority, which the script creates for the build's commands.
-    package static func build(_ build: Build, archive size: Int, group: String = "") -> String {
+    /// - Parameter builder: the functions that start and stop the Docker daemon for the build.
+    package static func build(
+        _ build: Build,
+        archive size: Int,
+        group: String = "",
+        builder: ShellFile = ImageScript.builder
+    ) -> String {
         let arguments = ["\(size)", String(mark.dropLast()), build.image, build.file] + build.options
-        return file.script("build", arguments, values: ["GROUP": group])
+        return builder.text + file.script("build", arguments, values: ["GROUP": group])
     }
 
     /// Returns a script that reads the `docker save` output of one image and pushes it as `image`.
     package static func load(as image: String) -> String { file.script("load", [image]) }
 
+    /// Deletes the cache of the builds, and prints the bytes that this has freed.
+    package static let clearCache = builder.call("clear_builder", timeout: 600)
+
+    package static let builder = ShellFile(PackageResources.builder_sh)
     private static let file = ShellFile(PackageResources.image_sh)
 }

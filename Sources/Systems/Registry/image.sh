@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Builds or loads an image on a host and pushes it to the estate's registry.
+# Builds or loads an image on a host and pushes it to the estate's registry. This file follows builder.sh.
 
 # Exit statuses. They must match ImageScript.Status.
 cut_off=90 no_room=91 not_built=92 not_pushed=93
@@ -21,11 +21,16 @@ build() {
     # Docker on Debian 12 includes BuildKit, but it must be enabled explicitly.
     export DOCKER_BUILDKIT=1 DOCKER_CONFIG="$work/docker"
     cd "$work" || exit $no_room
+    # shellcheck disable=SC2154 # builder.sh sets it
+    exec 8> "$builder_lock"
+    flock -n 8 || { echo 'waiting for another build on this host' >&2; run flock 8; }
+    trap 'kill $watch 2> /dev/null; stop_builder; rm -rf "$work"' EXIT
+    start_builder "${image%%/*}" || exit $not_built
     [ -n "${GROUP:-}" ] && lower_priority && set -- --cgroup-parent "/$GROUP" "$@"
     run with_variables docker build --progress plain --tag "$image" "$@" --file "$work/recipe/$file" "$work/context" || exit $not_built
     push "$image"
-    # Older versions of Docker never prune the build cache themselves.
-    (cd / && DOCKER_CONFIG='' exec setsid docker builder prune --force --keep-storage 10GB) > /dev/null 2>&1 3<&- &
+    # Only the cache is of use to the next build, and Docker would let it grow without limit.
+    { docker image rm "$image"; docker builder prune --force --keep-storage 10GB; } > /dev/null 2>&1 || true
 }
 
 # Prepares the control group GROUP, in which a build's commands get a tenth of the CPU weight of the host's services.

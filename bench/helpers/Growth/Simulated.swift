@@ -38,6 +38,8 @@ enum Simulated {
     /// Returns the state that a host would report for a resource that needs no change.
     static func converged(_ resource: Resource) throws -> Observation {
         switch resource {
+        case .sshLogins: try json(SSHLogins.Observed(saved: SSHLogins.text, refusesPasswords: true))
+        case .timeZone(let zone): try json(HostTimeZone.Observed(zone: zone.name))
         case .address: try json(ServiceAddress.Observed(present: true, saved: true))
         case .block(let block): try json(TextBlock.Observed(text: block.text))
         case .certificate(let certificate): try json(Certificate.Observed(note: certificate.note, daysLeft: 700))
