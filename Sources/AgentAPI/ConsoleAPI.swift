@@ -27,7 +27,7 @@ package enum ConsoleAPI {
         "/v1/console/visitors/:session/leave/everywhere"
     )
     package static let guest = AgentRoute<NoContent, ConsoleGuest>(.get, "/v1/console/guests/:session")
-    /// Decides a request to a route with a login. The query has `route`, `name` and `pass`.
+    /// Decides a request to a route with a login. The query has `route`, `name`, `pass` and `operator`.
     package static let checkRouteLogin = AgentRoute<NoContent, LoginVerdict>(.get, "/v1/console/gate")
     package static let routeLogin = AgentRoute<RouteLoginRequest, LoginVerdict>(
         .post,
@@ -36,6 +36,8 @@ package enum ConsoleAPI {
     )
     /// Takes a host name, and responds with a cookie that passes its logins for a minute. Only root may ask.
     package static let probePass = AgentRoute<String, String>(.post, "/v1/console/probe-pass", bodyLimit: 1 << 10)
+    /// Creates a link to each name of the unpublished stacks. Only root may ask.
+    package static let operatorLinks = AgentRoute<NoContent, [OperatorLink]>(.post, "/v1/console/operator-links")
     /// Returns the reports for one page. With `local=true`, the agent does not fall back on its peers.
     package static let details = AgentRoute<NoContent, ConsoleDetails>(.get, "/v1/console/details")
 

@@ -49,6 +49,7 @@ struct ConsoleDetailsReader: Sendable {
     }
 
     private static func guards(of route: RouteOptions) -> String? {
+        if route.isUnpublished == true { return "not published" }
         let people: String? = route.login.map { "login: \($0.isEmpty ? "nobody" : $0.joined(separator: ", "))" }
         let parts = [people, route.openPaths.map { _ in "open paths" }, route.allow.map { _ in "listed addresses" }]
         return route.isGuarded ? parts.compactMap(\.self).joined(separator: "; ") : nil

@@ -24,7 +24,8 @@ struct ConsolePart: AgentPart, StatusContributor {
         self.context = context
         let settings = context.settings
         commandRunner = ConsoleCommandRunner(settings: settings, peers: context.peers, table: context.table)
-        guard let name = settings.wayIn?.consoleName, let key = HostFile.text(ConsoleSystem.key) else {
+        let name = settings.wayIn?.consoleName
+        guard name != nil || settings.wayIn?.isPublic == true, let key = HostFile.text(ConsoleSystem.key) else {
             sessions = nil
             return
         }
@@ -37,10 +38,13 @@ struct ConsolePart: AgentPart, StatusContributor {
             let now = TaskClock.unixTime
             people.answered = people.answered.filter { $0.value > now }
         }
-        sessions = LoginSessions(name: name, seal: TokenSigner(key: Secret(key)), people: people)
+        sessions = LoginSessions(name: name ?? "", seal: TokenSigner(key: Secret(key)), people: people)
     }
 
-    var services: [any Service] { sessions.map { [$0.people] } ?? [] }
+    /// Without a console, the key signs only the passes for unpublished routes, and nobody can log in with a passkey.
+    private var consoleSessions: LoginSessions? { context.settings.wayIn?.consoleName == nil ? nil : sessions }
+
+    var services: [any Service] { consoleSessions.map { [$0.people] } ?? [] }
 
     func contribute(to status: inout HostStatus) {
         let path = MonitoringSystem.alertmanagerSettings
@@ -56,7 +60,8 @@ struct ConsolePart: AgentPart, StatusContributor {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         ConsoleDetailsReader(context: context).addRoute(to: router)
-        guard let sessions else { return }
+        if let seal = sessions?.seal { addPassRoutes(to: router, seal) }
+        guard let sessions = consoleSessions else { return }
         router.serve(ConsoleAPI.people) { _ in await sessions.people.content }
         router.accept(ConsoleAPI.sharePeople) { call in
             await sessions.people.hear(Array(try await call.body().utf8))
@@ -76,16 +81,21 @@ struct ConsolePart: AgentPart, StatusContributor {
             let name = try call.parameter("name")
             await sessions.people.change { $0.remove(name) }
         }
+        addCommandRoute(to: router, sessions)
+    }
+
+    private func addPassRoutes(to router: Router<BasicRequestContext>, _ seal: TokenSigner) {
         router.serve(ConsoleAPI.probePass) { call in
             let name = try await call.body()
-            return ProbePass(name: name, seal: sessions.seal).cookie(at: TaskClock.unixTime)
+            return ProbePass(name: name, seal: seal).cookie(at: TaskClock.unixTime)
         }
-        addCommandRoute(to: router, sessions)
+        router.serve(ConsoleAPI.operatorLinks) { _ in
+            await context.table.current().map(OperatorAccess(seal: seal, now: TaskClock.unixTime).links) ?? []
+        }
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         guard let sessions else { return }
-        ConsoleDetailsReader(context: context).addRoute(to: router)
         let table = context.table
         let routeLogin = RouteLogin(sessions: sessions) {
             if let published = table.board.current { return published.rules }
@@ -93,7 +103,10 @@ struct ConsolePart: AgentPart, StatusContributor {
         } stacks: {
             (table.board.current?.routes ?? []).reduce(into: [:]) { $0[$1.host] = $1.stack }
         }
-        LoginHandlers(routeLogin: routeLogin, peers: context.peers).addRoutes(to: router)
+        let handlers = LoginHandlers(routeLogin: routeLogin, peers: context.peers)
+        guard consoleSessions != nil else { return handlers.addGateRoutes(to: router) }
+        handlers.addRoutes(to: router)
+        ConsoleDetailsReader(context: context).addRoute(to: router)
         addCommandRoute(to: router, sessions)
     }
 

@@ -45,7 +45,7 @@ struct CaddyController: Service {
                         logger.warning("cannot configure Caddy", metadata: ["problem": "\(error)"])
                     }
                     health.note("\(error)")
-                    memory = Memory()
+                    memory = Memory(orderRound: memory.orderRound)
                     pause = backoff.next()
                 }
                 guard (try? await SharedTimer.wait(for: tableController.changed, pause)) != nil else { return }
@@ -63,6 +63,7 @@ struct CaddyController: Service {
         var table: RoutingTable?
         var certificates: EdgeCertificates?
         var forwardedStacks: Set<String> = []
+        var orderRound = 0
     }
 
     /// Lists the stacks for which an old server may forward traffic to this estate during a migration. `trivet move`
@@ -98,9 +99,14 @@ struct CaddyController: Service {
                 takesReleases: takesReleases,
                 forwardedStacks: forwarded
             )
-        if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
+        let round = certificates.orderRound
+        let restartsOrders = round != memory.orderRound
+        if !restartsOrders, memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo {
+            return
+        }
         memory.loaded = nil
-        try await caddy.load(text)
+        try await caddy.load(text, evenIfUnchanged: restartsOrders)
+        memory.orderRound = round
         // Record the load only after reading the configuration back, so that a failure in between causes another load.
         memory.echo = try await caddy.configuration()
         memory.loaded = text

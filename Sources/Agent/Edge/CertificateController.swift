@@ -14,7 +14,6 @@ import Timeouts
 struct CertificateController: Service {
     struct Memory {
         var selector = ACMEHostSelector()
-        var settled = HTTPSRedirectNames()
     }
 
     let host: String
@@ -46,14 +45,16 @@ struct CertificateController: Service {
         repeat { await pass(&memory, now: TaskClock.now - start) } while (try? await pause()) != nil
     }
 
-    /// Waits for the next pass: five seconds while a certificate is missing, and up to a minute otherwise.
+    /// Waits for the next pass: two seconds while a certificate is missing, and up to a minute otherwise.
     private func pause() async throws {
         let missing = wayIn.names(with: await table.current()).subtracting(board.certificates?.names ?? [])
         let isWaiting = missing.contains { wayIn.expectsACMECertificate($0) || wayIn.internalNames.contains($0) }
-        try await isWaiting ? SharedTimer.wait(.seconds(5)) : table.waitForNextCheck(.seconds(5))
+        try await isWaiting ? SharedTimer.wait(.seconds(2)) : table.waitForNextCheck(.seconds(5))
     }
 
     func pass(_ memory: inout Memory, now: Duration) async {
+        let before = board.certificates
+        defer { if board.certificates != before { table.changed.raise() } }
         var certificates = EdgeCertificates(pairs: own())
         if let files {
             let silent = suspects.current
@@ -71,10 +72,6 @@ struct CertificateController: Service {
             certificates.pairs += pairs(for: routes, from: stored)
             // Without the routes, it is unknown whether a wildcard covers the console's name.
             let due = orderer == host && current != nil ? dueOrders(for: routes, stored: stored) : []
-            if certificates.source == .here {
-                let wanted = routes.union(wayIn.internalNames)
-                certificates.led = memory.settled.next(have: certificates.names, want: wanted, now: now)
-            }
             board.put(certificates, ordering: orderer, dueOrders: due)
         } else {
             board.put(certificates, ordering: nil)
@@ -156,6 +153,8 @@ final class ObservableCertificates: Sendable {
         var ordering: String?
         var dueOrders: [String] = []
         var orderErrors: [String: String] = [:]
+        var stalledOrders: [String: String] = [:]
+        var orderRound = 0
     }
 
     private let state = Mutex(State())
@@ -168,12 +167,24 @@ final class ObservableCertificates: Sendable {
     /// The error of the last DNS-01 order, for each name that is still due.
     var orderErrors: [String: String] { state.withLock { $0.orderErrors } }
 
+    /// The reason why Caddy's order has failed, for each name whose DNS record promises no better result.
+    var stalledOrders: [String: String] {
+        get { state.withLock { $0.stalledOrders } }
+        set { state.withLock { $0.stalledOrders = newValue } }
+    }
+    /// A number that grows whenever Caddy must start its pending orders again.
+    var orderRound: Int { state.withLock { $0.orderRound } }
+
+    func restartOrders() { state.withLock { $0.orderRound += 1 } }
+
     func note(_ error: String?, for name: String) { state.withLock { $0.orderErrors[name] = error } }
 
     func put(_ certificates: EdgeCertificates, ordering: String?, dueOrders: [String] = []) {
         state.withLock { state in
-            let errors: [String: String] = state.orderErrors.filter { dueOrders.contains($0.key) }
-            state = State(certificates: certificates, ordering: ordering, dueOrders: dueOrders, orderErrors: errors)
+            state.certificates = certificates
+            state.ordering = ordering
+            state.dueOrders = dueOrders
+            state.orderErrors = state.orderErrors.filter { dueOrders.contains($0.key) }
         }
     }
 }

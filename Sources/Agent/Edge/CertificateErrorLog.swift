@@ -38,17 +38,18 @@ final class CertificateErrorLog: Sendable {
     /// Returns Caddy's latest error message for each name. Names without an error are omitted.
     func words(for names: [String]) async -> [String: String] {
         if let last = last.withLock({ $0 }), last.age < .seconds(20) { return last.value }
-        let command = Command(
-            "journalctl",
-            ["-u", "caddy", "-o", "cat", "--since", "-6h", "-n", "400", "--no-pager"],
-            timeout: 3
-        )
-        let refusals = Self.read((try? await Shell.run(command))?.lines ?? [], names)
+        let refusals = await Self.refusals(of: names, since: "-6h")
         let unresolvedNames = await Self.unresolvedNames(refusals.filter(\.value.isChallengeFailure).keys.sorted())
         var words = refusals.mapValues(\.words)
         for name in unresolvedNames { words[name] = missingRecord }
         last.withLock { $0 = Timestamped(value: words) }
         return words
+    }
+
+    /// - Parameter since: a time in the notation of `journalctl`.
+    static func refusals(of names: [String], since: String) async -> [String: Refusal] {
+        let options = ["-u", "caddy", "-o", "cat", "--since", since, "-n", "400", "--no-pager"]
+        return read((try? await Shell.run(Command("journalctl", options, timeout: 3)))?.lines ?? [], names)
     }
 
     /// Extracts each name's failure from Caddy's log. A failed ACME order ends with a line such as

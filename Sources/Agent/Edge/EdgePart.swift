@@ -65,6 +65,9 @@ struct EdgePart: AgentPart, StatusContributor {
                 )
             )
         }
+        if wayIn.acme != nil {
+            services.append(OrderWatcher(wayIn: wayIn, table: context.table, board: board, logger: context.logger))
+        }
         self.services = services
     }
 
@@ -159,12 +162,15 @@ struct EdgePart: AgentPart, StatusContributor {
         let certificates = (board.certificates?.pairs ?? []).flatMap { pair in
             pair.names.map { EdgeStatus.Certificate(name: $0, until: Date(timeIntervalSince1970: Double(pair.until))) }
         }
-        return EdgeStatus(
+        var status = EdgeStatus(
             host: context.settings.host,
             certificates: certificates.sorted { $0.name < $1.name },
             ordering: board.ordering,
             problem: state.problem
         )
+        let failed = board.stalledOrders.merging(board.orderErrors) { $1 }
+        status.failedOrders = failed.isEmpty ? nil : failed
+        return status
     }
 
     func metrics(_ page: inout MetricsPage) async {

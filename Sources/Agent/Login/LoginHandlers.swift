@@ -10,14 +10,24 @@ struct LoginHandlers: Sendable {
 
     private var sessions: LoginSessions { routeLogin.sessions }
 
-    func addRoutes(to router: Router<BasicRequestContext>) {
-        addSessionRoutes(to: router)
+    /// Adds only the routes that decide requests to sites.
+    func addGateRoutes(to router: Router<BasicRequestContext>) {
         router.serve(ConsoleAPI.checkRouteLogin) { call in
             let query = call.request.uri.queryParameters
             func value(_ name: Substring) -> String { query[name].map(String.init) ?? "" }
-            return await routeLogin.check(route: value("route"), name: value("name"), pass: value("pass"))
+            return await routeLogin.check(
+                route: value("route"),
+                name: value("name"),
+                pass: value("pass"),
+                operatorPass: value("operator")
+            )
         }
         router.serve(ConsoleAPI.routeLogin) { call in await routeLogin.decide(try await call.body()) }
+    }
+
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        addSessionRoutes(to: router)
+        addGateRoutes(to: router)
         router.serve(ConsoleAPI.guest) { call in
             guard let guest = await routeLogin.guest(try call.parameter("session")) else {
                 throw AgentResponses.Refusal(.unauthorized, "this is not a guest's session")

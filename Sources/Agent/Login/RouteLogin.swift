@@ -21,16 +21,18 @@ struct RouteLogin: Sendable {
     private static let mostSharedNames = 10
 
     /// Decides one request to a route. It reads only memory, because every request waits for it.
-    func check(route: String, name: String, pass: String) async -> LoginVerdict {
+    func check(route: String, name: String, pass: String, operatorPass: String = "") async -> LoginVerdict {
         let rules = await rules()
         guard let login = rules.routes[route]?.login, LoginPass.isPlain(name), RouteKey(route).matches(name: name)
         else {
             return .unknownRoute
         }
-        guard let holder = await holder(of: pass, name: name) else {
-            let isProbe = ProbePass(name: name, seal: sessions.seal).isValid(pass, at: TaskClock.unixTime)
-            return isProbe ? .admitted(person: "", groups: [], needsRenewal: false) : .needsLogin
+        let anonymous = LoginVerdict.admitted(person: "", groups: [], needsRenewal: false)
+        var isProbe: Bool { ProbePass(name: name, seal: sessions.seal).isValid(pass, at: TaskClock.unixTime) }
+        if rules.routes[route]?.isUnpublished == true {
+            return operatorAccess.admits(operatorPass, to: name) || isProbe ? anonymous : .unpublished
         }
+        guard let holder = await holder(of: pass, name: name) else { return isProbe ? anonymous : .needsLogin }
         guard Self.admits(holder.person, login, rules) else { return .unlisted(person: holder.person) }
         let groups: [String] = rules.groups.filter { $0.value.contains(holder.person) }.keys.sorted()
         let isDue = holder.age > Self.renewalSeconds
@@ -52,8 +54,13 @@ struct RouteLogin: Sendable {
             return await issueSharedTickets(from: name, pass: pass)
         case .preflight(let route, let origin):
             return await siblingRoutes(of: origin).contains(route) ? .related : .needsLogin
+        case .open(let name, let key):
+            let reason = "This link has expired or belongs to another site. `trivet apply` prints a new one."
+            return operatorAccess.pass(for: name, key: key).map(LoginVerdict.pass) ?? .refused(reason: reason)
         }
     }
+
+    private var operatorAccess: OperatorAccess { OperatorAccess(seal: sessions.seal, now: TaskClock.unixTime) }
 
     /// Returns the routes on other names that have the same stack and the same `login` as this name. Wildcards
     /// never count, because applications use them to keep their users' content apart.

@@ -11,7 +11,7 @@ struct ProbePass: Sendable {
     let name: String
     let seal: TokenSigner
 
-    /// Returns a pass as `NAME=VALUE` for a `Cookie` header, or nil if the hosts do not serve the console.
+    /// Returns a pass as `NAME=VALUE` for a `Cookie` header, or nil if the hosts have no key for logins.
     static func cookie(for name: String) -> String? {
         guard let key = HostFile.text(ConsoleSystem.key) else { return nil }
         return ProbePass(name: name, seal: TokenSigner(key: Secret(key))).cookie(at: TaskClock.unixTime)

@@ -91,7 +91,7 @@ struct AgentAssembly {
             let place = Listener.Place.network(address: settings.address, port: settings.port, tls: tls)
             listeners.append(Listener(place: place, router: { api.router(isForPeers: true) }, logger: context.logger))
         }
-        if settings.console != nil {
+        if settings.console != nil || settings.wayIn?.isPublic == true {
             let place = Listener.Place.socket(ConsoleSystem.agentSocket, owner: ConsoleSystem.user)
             listeners.append(Listener(place: place, router: { api.routerForConsole() }, logger: context.logger))
         }

@@ -112,7 +112,7 @@ extension Docker.Task {
     }
 
     var problem: String? {
-        if let error = status?.error, !error.isEmpty { return error }
+        if let error = explainedError, !error.isEmpty { return error }
         return status?.message
     }
 

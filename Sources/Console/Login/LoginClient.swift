@@ -11,10 +11,10 @@ struct LoginClient: Sendable {
     var timeout = Duration.seconds(15)
 
     /// Asks about one request. Nothing is cached, so that a revocation applies to the next request.
-    func check(route: String, name: String, pass: String) async -> LoginVerdict? {
+    func check(route: String, name: String, pass: String, operatorPass: String = "") async -> LoginVerdict? {
         await retrying {
             // Unlike `send`, `open` starts no further tasks, which matters on the path of every request.
-            let query = [("route", route), ("name", name), ("pass", pass)]
+            let query = [("route", route), ("name", name), ("pass", pass), ("operator", operatorPass)]
             let response = try await agent.open(ConsoleAPI.checkRouteLogin.path, query: query)
             let body = try await response.body.collect(upTo: 1 << 16)
             return Array(body.readableBytesView)

@@ -6,6 +6,7 @@ import Systems
 
 /// Serves the login before routes. It turns the agent's decisions into redirects, cookies and pages.
 struct LoginServer: Sendable {
+    /// Its name is empty if the hosts serve no console.
     let login: PasskeyLogin
     let agent: LoginClient
 
@@ -21,6 +22,9 @@ struct LoginServer: Sendable {
             }
         }
         add(.get, "/gate/check") { await check($0) }
+        add(.get, OperatorLink.path) { await open($0) }
+        add(.get, LoginPage.stylePath) { _ in ConsoleServer.answer(Assets.style, type: "text/css; charset=utf-8") }
+        guard !login.name.isEmpty else { return }
         add(.get, "/.trivet/login") { begin($0, returningTo: $0.query("to")) }
         add(.get, "/pass") { await issueTicket($0) }
         add(.get, "/.trivet/enter") { await enter($0) }
@@ -33,13 +37,17 @@ struct LoginServer: Sendable {
             let message = "This logs your passkey out of all sites that share this login."
             return Self.show(LoginPage(title: "Log out", message: message, action: LoginPage.logoutButton), .ok, visit)
         }
-        add(.get, LoginPage.stylePath) { _ in ConsoleServer.answer(Assets.style, type: "text/css; charset=utf-8") }
     }
 
     /// Responds to Caddy, which forwards the visitor's request to the application after any status from 200 to 299.
     private func check(_ visit: LoginVisit) async -> Response {
         let route = visit.header("Trivet-Route") ?? ""
-        let verdict = await agent.check(route: route, name: visit.site.name, pass: visit.pass)
+        let verdict = await agent.check(
+            route: route,
+            name: visit.site.name,
+            pass: visit.pass,
+            operatorPass: visit.operatorPass
+        )
         if verdict == .needsLogin { return await ownAnswer(to: visit, route: route) ?? requireLogin(visit) }
         guard case .admitted(let person, let groups, let needsRenewal, let freshPass)? = verdict else {
             return Self.failure(verdict, visit, retry: visit.checkedPath ?? "/")
@@ -53,6 +61,16 @@ struct LoginServer: Sendable {
             response.headers[name] = freshPass.map(Self.passCookie)
         }
         return response
+    }
+
+    /// Exchanges the key of an operator's link for a cookie.
+    private func open(_ visit: LoginVisit) async -> Response {
+        let path = visit.query("to").isEmpty ? "/" : visit.query("to")
+        guard LoginSite.isReturnPath(path) else { return Self.invalidLink(visit) }
+        let verdict = await agent.decide(.open(name: visit.site.name, key: visit.query("key")))
+        guard case .pass(let pass)? = verdict else { return Self.failure(verdict, visit, retry: nil) }
+        let cookie = Self.cookie(LoginPass.operatorCookie, pass, seconds: LoginPass.lifetimeSeconds)
+        return Self.redirect(to: "https://\(visit.site.authority)\(path)", cookie: cookie)
     }
 
     /// Answers the requests that a browser must get through without a login. They never reach the application.
@@ -166,6 +184,10 @@ struct LoginServer: Sendable {
         case .unlisted(let person)?:
             page.message = "You are logged in as \(person), who may not open this page. Ask the site's operator."
             page.action = LoginPage.logoutButton
+        case .unpublished?:
+            page.title = "Not published yet"
+            page.message =
+                "This site is not published yet. Its operator opens it with the link that `trivet apply` prints."
         case .unknownRoute?: page.message = "This address has no login. Open the site again."
         case .refused(let reason)?: page.message = reason
         default:

@@ -42,6 +42,7 @@ struct LoginVisit: Sendable {
     func query(_ name: Substring) -> String { request.uri.queryParameters[name].map(String.init) ?? "" }
 
     var pass: String { cookies(startingWith: LoginPass.cookie + "=").first ?? "" }
+    var operatorPass: String { cookies(startingWith: LoginPass.operatorCookie + "=").first ?? "" }
     var states: [String] { cookies(startingWith: Self.stateCookie) }
     var acceptsHTML: Bool { request.headers[.accept]?.containsBytes("text/html") ?? false }
 

@@ -46,12 +46,9 @@ package enum EdgeConsole {
         // The logins have their own connections, so that followed logs and a site's visitors cannot starve each other.
         let loginHTTP = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration(connections: 64))
         defer { loginHTTP.shutdown { _ in } }
-        if let name {
-            let wire = Wire(http: loginHTTP, socket: agent, deadline: .seconds(15))
-            LoginServer(login: PasskeyLogin(name: name, agent: wire), agent: LoginClient(agent: wire)).addRoutes(
-                to: router
-            )
-        }
+        let wire = Wire(http: loginHTTP, socket: agent, deadline: .seconds(15))
+        let logins = LoginServer(login: PasskeyLogin(name: name ?? "", agent: wire), agent: LoginClient(agent: wire))
+        logins.addRoutes(to: router)
         let application = Application(
             router: router,
             configuration: .init(address: .unixDomainSocket(path: socket)),

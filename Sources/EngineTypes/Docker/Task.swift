@@ -121,6 +121,7 @@ extension Docker.Task {
         case unhealthy
         case containerGone = "No such container"
         case constraintNoLongerMet = "no longer meets"
+        case missingPlugin = "missing plugin"
         case addressOutsideSubnet = "no configured subnet contains IP address"
 
         package init?(error: String) {
@@ -132,6 +133,12 @@ extension Docker.Task {
             self == .containerGone ? error.hasPrefix(rawValue) : error.contains(rawValue)
         }
     }
+
+    /// The task's error for an operator. Swarm's own words for a host that has just started sound like a fault.
+    package var explainedError: String? { cause == .missingPlugin ? Self.awaitsDriver : status?.error }
+
+    package static let awaitsDriver =
+        "no host has announced its volume or log driver yet, which takes up to 20 s after a start"
 
     package var cause: Cause? { status?.error.flatMap(Cause.init(error:)) }
 }

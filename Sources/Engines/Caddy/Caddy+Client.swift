@@ -15,9 +15,11 @@ package enum Caddy {
             self.socket = socket
         }
 
-        func call(_ method: Wire.Method, _ path: String, body: [UInt8]? = nil) async throws -> [UInt8] {
+        func call(_ method: Wire.Method, _ path: String, headers: [(String, String)] = [], body: [UInt8]? = nil)
+            async throws -> [UInt8]
+        {
             do {
-                let answer = try await wire.send(method, path, body: body)
+                let answer = try await wire.send(method, path, headers: headers, body: body)
                 guard answer.status == 200 else {
                     throw Failure.refused(status: answer.status, message: answer.text)
                 }

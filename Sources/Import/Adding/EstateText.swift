@@ -120,6 +120,7 @@ package enum EstateText {
         stack["compose"] = spec.overrides.map { .texts([spec.compose] + $0) } ?? .text(spec.compose)
         stack["reads"] = spec.reads.map(YAMLValue.texts)
         stack["from"] = spec.from.map(YAMLValue.text)
+        stack["published"] = spec.isPublished.map(YAMLValue.flag)
         for route in spec.routes {
             let entry = route.options.entry(target: "\(route.service):\(route.port)")
             stack.set(["routes", route.key.description], to: entry)

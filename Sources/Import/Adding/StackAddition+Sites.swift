@@ -58,18 +58,18 @@ extension StackAddition {
         return nil
     }
 
-    /// Warns about every routed stack, because a Compose file does not show whether the application has an installer.
-    func warnAboutInstaller() {
-        let protected: [String] = (estate.edge.cloudflare?.protected ?? []).map(\.hostName)
-        let exposed = spec.routes.first { route in
+    /// Leaves the stack unpublished, because a Compose file does not show whether the application has an installer. Only
+    /// the operator's own images without data are known to have none.
+    func withholdFromStrangers(_ services: [ServiceConversion]) {
+        let isExposed = spec.routes.contains { route in
             let isGuarded = spec.routes.contains { $0.options.isGuarded && $0.key.covers(route.key) }
-            return !isGuarded && !protected.contains(route.hostName)
+            return !isGuarded && !estate.restricts(route.hostName)
         }
-        guard let route = exposed else { return }
-        let offer = canHaveLogin(route.hostName) ? ", or first give the route a `login`" : ""
-        remarks.append(
-            "if the application has a web installer, its first visitor becomes the administrator: "
-                + "open \(origin(of: route.hostName))\(route.path)/ right after `trivet apply`\(offer)"
-        )
+        let mayGetRoute = spec.routes.isEmpty && services.contains { !SiteRanking.possibleSites(of: $0).isEmpty }
+        let isOwn = services.allSatisfy { estate.owns(image: $0.image) && $0.mounts.isEmpty }
+        guard isExposed || mayGetRoute, !isOwn else { return }
+        spec.isPublished = false
+        guard isExposed, estate.isPublic else { return }
+        remarks.append("it is closed to strangers until you publish it: `trivet apply` prints a link that lets you in")
     }
 }

@@ -107,7 +107,7 @@ package final class StackAddition {
             if !isOfCatalogue { setOwnAddress(in: text) }
             settleLogins()
             addRedirects()
-            warnAboutInstaller()
+            withholdFromStrangers(convert().services)
             declareVolumes(convert().services)
             adjust(convert().services)
             offerEstateDatabase(convert().services)

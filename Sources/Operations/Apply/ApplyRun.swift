@@ -35,7 +35,7 @@ struct ApplyRun: Workflow {
         guard !survey.plan.isEmpty else {
             try await recordEmptyPlan(survey.plan, what: what, standing)
             guard survey.plan.unseen.isEmpty else { throw Failures(all: survey.plan.unseen) }
-            return
+            return await showOperatorLinks()
         }
         for failure in survey.plan.unseen { say("skipped: \(failure)\n") }
         if !allowsRemovals { try checkouts.confirmRemovals(in: survey.plan, standing) }
@@ -46,9 +46,9 @@ struct ApplyRun: Workflow {
             (survey, standing) = try await makeSurvey()
             try Self.compare(survey.plan, with: agreed, asShownBy: dialogue)
         }
-        var failures: [Failure] = []
+        var (failures, shortcomings) = ([Failure](), [String]())
         await checkouts.record(survey.plan, of: what, standing, on: sessions) {
-            failures = await execute(survey)
+            (failures, shortcomings) = await execute(survey)
             return failures.isEmpty && survey.plan.unseen.isEmpty
         }
         if failures.isEmpty, survey.plan.warnings?.contains(RuleCheck.postponed) == true {
@@ -58,7 +58,22 @@ struct ApplyRun: Workflow {
         }
         await note(survey, what: what, failures: failures)
         guard failures.isEmpty, survey.plan.unseen.isEmpty else { throw Failures(all: failures + survey.plan.unseen) }
-        if !isStepOfSwap { say("Done.") }
+        guard !isStepOfSwap else { return }
+        say(shortcomings.isEmpty ? "Done." : "The plan is applied, but visitors cannot use everything yet:")
+        for line in shortcomings { say("  \(line)") }
+        await showOperatorLinks()
+    }
+
+    /// Tells the operator how to open and publish each stack that is closed to strangers.
+    private func showOperatorLinks() async {
+        guard intent.estate.isPublic, intent.selection.has(StacksSystem.name), !isStepOfSwap,
+            let links = try? await sessions.reconnecting.ask(ConsoleAPI.operatorLinks, within: 5)
+        else { return }
+        for stack in intent.stacks.map(\.name) where links.contains(where: { $0.stack == stack }) {
+            say("\n\(stack) is closed to strangers. This link lets your browser in, if you open it within an hour:")
+            for link in links where link.stack == stack { say("  \(link.url.visible)") }
+            say("To publish it, set `published: true` for \(stack) in \(workspace.file), and run `trivet apply`.")
+        }
     }
 
     /// Shows the plan and throws if it cannot be applied in full, for a workflow that applies it later.
@@ -131,9 +146,11 @@ struct ApplyRun: Workflow {
         guard isAgreed else { throw Failure(.declined, "nothing was changed") }
     }
 
-    private func execute(_ survey: Survey) async -> [Failure] {
+    /// - Returns: the failures, and a sentence for each route that does not work yet.
+    private func execute(_ survey: Survey) async -> (failures: [Failure], shortcomings: [String]) {
         let interrupts = dialogue.catchInterrupts()
-        return await dialogue.showProgress(on: intent.estate.hosts.map(\.name)) { show in
+        var shortcomings: [String] = []
+        let failures = await dialogue.showProgress(on: intent.estate.hosts.map(\.name)) { show in
             await show(.planned(survey.plan.steps))
             let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
             let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
@@ -144,11 +161,18 @@ struct ApplyRun: Workflow {
             let failedRollOuts = await follower.follow(
                 intent.estate.stacks,
                 timeout: .seconds(timeout),
-                checksRoutes: !isStepOfSwap,
                 stopping: { interrupts.stopping }
             ) { line in await show(.note(host: nil, line)) }
-            return failedRollOuts.isEmpty ? await execution.cleanUp() : failedRollOuts
+            guard failedRollOuts.isEmpty else { return failedRollOuts }
+            guard !isStepOfSwap else { return await execution.cleanUp() }
+            shortcomings = await follower.shortcomings(
+                in: intent.estate,
+                hasNewRecords: survey.plan.steps.contains { $0.system == DNSSystem.name && $0.isClusterAction },
+                stopping: { interrupts.stopping }
+            ) { line in await show(.note(host: nil, line)) }
+            return await execution.cleanUp()
         }
+        return (failures, shortcomings)
     }
 
     /// Records the whole run on every host whose agent responds, so that the event outlives any of them.

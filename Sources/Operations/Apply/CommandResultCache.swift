@@ -1,11 +1,11 @@
 import Planning
 
 /// Caches command results during planning, so that each command runs only once per host. Use it only for read-only
-/// commands. It also caches the list of Swarm nodes, which most steps ask for.
+/// commands. It also caches Docker's lists, which several steps ask for.
 struct CommandResultCache: HostAccessWrapper {
     let hosts: any HostAccess
     private let results = SharedResults<CommandResult>()
-    private let nodeLists = SharedResults<String>()
+    private let dockerResponses = SharedResults<String>()
 
     init(_ hosts: any HostAccess) { self.hosts = hosts }
 
@@ -15,10 +15,10 @@ struct CommandResultCache: HostAccessWrapper {
     }
 
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
-        guard request == AgentRequest("GET", "/nodes", to: .docker) else {
+        guard request.receiver == .docker else {
             return try await hosts.agent(request, on: host, within: seconds)
         }
-        return try await nodeLists.value(for: "\(host) \(seconds)") {
+        return try await dockerResponses.value(for: "\(host) \(request.path)") {
             try await hosts.agent(request, on: host, within: seconds)
         }
     }

@@ -15,7 +15,7 @@ package struct LoginKeyRotation: Workflow {
 
     package func run() async throws {
         let estate = try workspace.estate()
-        guard let name = estate.consoleName else { return try await replaceUnusedKey(of: estate) }
+        guard ConsoleSystem.signsLogins(in: estate) else { return try await replaceUnusedKey(of: estate) }
         let installed: Set<String> = try await connections.withAll(estate.hosts) { hosts in
             try await RetiredKeys.installed(at: ConsoleSystem.key, on: hosts)
         }
@@ -33,7 +33,7 @@ package struct LoginKeyRotation: Workflow {
             throw error
         }
         try await retire(old, in: estate)
-        try await confirm(replacement.key, for: name, in: estate)
+        try await confirm(replacement.key, for: estate.consoleName ?? estate.name, in: estate)
         say(
             """
             Every host uses the new key. All sessions and invitations have ended, and passkeys still log in.

@@ -6,8 +6,9 @@ import Systems
 package struct DeploymentFollower: Sendable {
     private let hosts: any HostAccess
     private let time: Stopwatch
-    /// The rollout followers, by stack name.
-    private let rollOuts: [String: RollOutFollower]
+    private let changes: [String: RollOut]
+    /// The rollout followers, by stack name, or nil if no Swarm existed before the plan.
+    private let rollOuts: [String: RollOutFollower]?
 
     /// Records the stacks' current tasks. Call this before the plan is executed.
     package static func begin(
@@ -19,14 +20,14 @@ package struct DeploymentFollower: Sendable {
         for step in plan.steps where step.resource.kind == Stack.kind {
             changed[step.resource.name] = RollOut(stack: step.resource.name, services: step.change.loginUpdates)
         }
-        var all: [String: RollOutFollower] = [:]
+        var all: [String: RollOutFollower]? = changed.isEmpty ? [:] : nil
         if !changed.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
             all = await RollOutFollower.begin(all: changed, on: manager, of: hosts, time: time)
         }
-        return DeploymentFollower(hosts: hosts, time: time, rollOuts: all)
+        return DeploymentFollower(hosts: hosts, time: time, changes: changed, rollOuts: all)
     }
 
-    /// Waits for the rollout of each changed stack, and then for its routes to respond.
+    /// Waits for the rollout of each changed stack.
     ///
     /// - Parameters:
     ///   - stacks: the stacks that the estate defines.
@@ -35,13 +36,14 @@ package struct DeploymentFollower: Sendable {
     package func follow(
         _ stacks: [StackSpec],
         timeout: Duration,
-        checksRoutes: Bool = true,
         stopping: @escaping @Sendable () -> Bool,
         report: @escaping Reporter
     ) async -> [Failure] {
-        let changed = stacks.filter { rollOuts[$0.name] != nil }
+        let changed = stacks.filter { changes[$0.name] != nil }
         var failures: [Failure] = []
-        var pending = rollOuts
+        guard var pending = await followers() else {
+            return [Failure(.unreachable, "no Swarm manager reports whether the stacks run", next: "trivet status")]
+        }
         var wereComplete: Set<String> = []
         if pending.count > 1 { wereComplete = await RollOutFollower.complete(among: pending) }
         for name in changed.map(\.name) {
@@ -59,15 +61,40 @@ package struct DeploymentFollower: Sendable {
             for settled in complete.intersection(wereComplete) { pending[settled] = nil }
             wereComplete = complete
         }
-        guard failures.isEmpty, checksRoutes, let host = hosts.reachable.first else { return failures }
+        return failures
+    }
+
+    private func followers() async -> [String: RollOutFollower]? {
+        if let rollOuts { return rollOuts }
+        guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else { return nil }
+        return RollOutFollower.all(changes, on: manager, of: hosts, earlier: [], time: time)
+    }
+
+    /// Waits until the routes of the changed stacks respond, and have their certificates.
+    ///
+    /// - Parameter hasNewRecords: whether the plan has changed DNS records, which concerns all stacks.
+    /// - Returns: a sentence for each route that visitors cannot use yet.
+    func shortcomings(
+        in estate: Estate,
+        hasNewRecords: Bool,
+        stopping: @escaping @Sendable () -> Bool,
+        report: @escaping Reporter
+    ) async -> [String] {
         // Skip paused stacks, including those that are still being migrated.
-        let running = changed.filter { $0.from == nil && !$0.isPaused }
-        let names = Set(running.flatMap(\.routes).map(\.key.description))
-        let ports = Set(running.flatMap(\.relayedPorts).map(\.number))
-        let follower = RouteFollower(asking: host, of: hosts, time: time)
-        for problem in await follower.problems(at: names, relayedPorts: ports, stopping: stopping, report: report) {
-            await report("note: \(problem)")
+        let running = estate.stacks.filter { $0.from == nil && !$0.isPaused }
+        let changed = running.filter { changes[$0.name] != nil }
+        guard let host = hosts.reachable.first, hasNewRecords || !changed.isEmpty else { return [] }
+        let problems = await RouteFollower(asking: host, of: hosts, time: time).problems(
+            at: Set(changed.flatMap(\.routes).map(\.key.description)),
+            relayedPorts: Set(changed.flatMap(\.relayedPorts).map(\.number)),
+            stopping: stopping,
+            report: report
+        )
+        let names = (hasNewRecords ? running : changed).flatMap(\.routes).map(\.hostName).filter {
+            RouteReport.way(of: $0, in: estate.edge) == .certificate
         }
-        return []
+        let certificates = CertificateFollower(hosts: hosts, time: time)
+        return await problems
+            + certificates.problems(of: Set(names), hasNewRecords: hasNewRecords, stopping: stopping, report: report)
     }
 }

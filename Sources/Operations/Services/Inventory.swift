@@ -164,8 +164,10 @@ extension ServiceStatus {
             .failed,
             "no container of \(name) is running",
             words: problem,
-            next: stack.isEmpty
-                ? "check `docker service ps \(name)`" : "fix the error, then run `trivet deploy \(stack)`"
+            next: problem == Docker.Task.awaitsDriver
+                ? "try again in half a minute, then check `trivet status`"
+                : stack.isEmpty
+                    ? "check `docker service ps \(name)`" : "fix the error, then run `trivet deploy \(stack)`"
         )
     }
 }

@@ -26,8 +26,19 @@ package struct RollOutFollower: Sendable {
     static func begin(all rollOuts: [String: RollOut], on manager: String, of hosts: any HostAccess, time: Stopwatch)
         async -> [String: RollOutFollower]
     {
+        let before = await listing(of: Array(rollOuts.values), on: SwarmManager(manager, of: hosts))
+        return all(rollOuts, on: manager, of: hosts, earlier: before?.taskIdentifiers ?? [], time: time)
+    }
+
+    /// - Parameter earlier: the IDs of the tasks that existed before the change.
+    static func all(
+        _ rollOuts: [String: RollOut],
+        on manager: String,
+        of hosts: any HostAccess,
+        earlier: Set<String>,
+        time: Stopwatch
+    ) -> [String: RollOutFollower] {
         let manager = SwarmManager(manager, of: hosts)
-        let earlier: Set<String> = await listing(of: Array(rollOuts.values), on: manager)?.taskIdentifiers ?? []
         return rollOuts.mapValues {
             RollOutFollower(manager: manager, hosts: hosts, rollOut: $0, earlier: earlier, time: time)
         }

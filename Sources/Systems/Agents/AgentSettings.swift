@@ -89,5 +89,7 @@ extension AgentSettings {
     private var addresses: [String: String] { peers.reduce(into: [host: address]) { $0[$1.name] = $1.address } }
     package var roster: Docker.Roster { Docker.Roster(addresses: addresses) }
 
-    package func address(of name: String) -> String? { name == host ? address : peers.first { $0.name == name }?.address }
+    package func address(of name: String) -> String? {
+        name == host ? address : peers.first { $0.name == name }?.address
+    }
 }

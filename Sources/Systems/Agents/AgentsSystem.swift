@@ -17,7 +17,7 @@ package enum AgentsSystem: System {
             HostPaths.agentSettings, HostPaths.authorityCertificate, HostPaths.certificate, unitPath, HostPaths.binary,
         ]
         // The agent reads the key that signs logins only when it starts.
-        if design.estate.consoleName != nil { watched.append(ConsoleSystem.key) }
+        if ConsoleSystem.signsLogins(in: design.estate) { watched.append(ConsoleSystem.key) }
         let agent: [Resource] = [
             .file(
                 File(
@@ -111,7 +111,7 @@ package enum AgentsSystem: System {
         TimeoutStartSec=\(90 * factor)
         TimeoutStopSec=\(5 * factor)
         KillMode=mixed
-        Environment=MALLOC_ARENA_MAX=2\(zone.map { " TZ=:\($0)" } ?? "")
+        Environment=MALLOC_ARENA_MAX=2 LC_ALL=C.UTF-8 LANGUAGE=\(zone.map { " TZ=:\($0)" } ?? "")
         RuntimeDirectory=trivet
         RuntimeDirectoryPreserve=yes
         StateDirectory=trivet

@@ -21,12 +21,15 @@ package enum ConsoleSystem: System {
         return isAsked || estate.hasUpdates || estate.consoleName != nil ? estate.network.service : nil
     }
 
+    /// Whether the hosts have the key. Every public estate needs it, because any deployment may add an unpublished stack.
+    package static func signsLogins(in estate: Estate) -> Bool { estate.consoleName != nil || estate.isPublic }
+
     package static func resources(for host: Host, in design: Design) -> [Resource] {
-        guard address(in: design.estate) != nil else { return [] }
+        guard address(in: design.estate) != nil || signsLogins(in: design.estate) else { return [] }
         let name = design.estate.consoleName
         let secret = signingKey(from: design.certificates.logins ?? design.certificates.console)
         let key = File(key, SealedText(secret: "key of the console's sessions", secret), mode: "0600")
-        return (name == nil ? [] : [.file(key)]) + [
+        return (signsLogins(in: design.estate) ? [.file(key)] : []) + [
             .user(User(user)), .file(File(path, SealedText(unit(name)))),
             .unit(Unit("trivet-console.service", watches: [path, HostPaths.binary])),
         ]

@@ -23,34 +23,6 @@ package struct ACMEHostSelector: Sendable, Equatable {
     }
 }
 
-/// Decides which names redirect to HTTPS on the host that obtains certificates. A change reloads Caddy, which cancels
-/// pending ACME orders. The set therefore grows only when all certificates have arrived, or none has arrived for a
-/// minute.
-package struct HTTPSRedirectNames: Sendable, Equatable {
-    private static let redirectTimeout = Duration.seconds(60)
-
-    private var redirected: Set<String>?
-    private var had: Set<String> = []
-    private var since = Duration.zero
-
-    package init() {}
-
-    /// Returns the host names that should redirect to HTTPS now.
-    ///
-    /// - Parameters:
-    ///   - have: names with a certificate.
-    ///   - want: names that need a certificate.
-    ///   - now: a monotonic time.
-    package mutating func next(have: Set<String>, want: Set<String>, now: Duration) -> Set<String> {
-        if have != had {
-            had = have
-            since = now
-        }
-        if redirected == nil || have.isSuperset(of: want) || now - since >= Self.redirectTimeout { redirected = have }
-        return (redirected ?? []).intersection(have)
-    }
-}
-
 extension IngressSettings.ACME {
     /// The subdirectory of `certificates` in which Caddy stores the certificates from this ACME server.
     package var storeName: String {

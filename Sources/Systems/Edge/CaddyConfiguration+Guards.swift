@@ -85,11 +85,14 @@ extension CaddyConfiguration {
     private static func refusal(of names: [String], by handlers: [Handler], exceptFrom ranges: [String]) -> [Route] {
         guard !names.isEmpty else { return [] }
         let admitted = ranges.isEmpty ? nil : [Route.Match(remote: .init(ranges: ranges))]
-        // In a list of more than 100 names, Caddy 2.6.2 would miss a name in upper case.
-        let matches: [Match] = stride(from: 0, to: names.count, by: 100).map { start in
-            Match(host: Array(names.dropFirst(start).prefix(100)), not: admitted)
+        return [Route(handle: handlers, match: matches(of: names, except: admitted), terminal: true)]
+    }
+
+    /// In a list of more than 100 names, Caddy 2.6.2 would miss a name in upper case.
+    static func matches(of names: [String], except others: [Match]?) -> [Match] {
+        stride(from: 0, to: names.count, by: 100).map {
+            Match(host: Array(names.dropFirst($0).prefix(100)), not: others)
         }
-        return [Route(handle: handlers, match: matches, terminal: true)]
     }
 
     private static func hiddenMetrics(_ table: RoutingTable, exceptFrom range: String?) -> Route {

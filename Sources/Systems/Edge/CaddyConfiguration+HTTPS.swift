@@ -2,7 +2,7 @@ import Estate
 
 /// The redirects from plain HTTP to HTTPS. See docs/internals/edge.md, "The redirect to HTTPS".
 extension CaddyConfiguration {
-    /// - Parameter certified: the names that have a certificate.
+    /// - Parameter certified: the names that have a certificate, or will get one.
     static func redirectsToHTTPS(_ table: RoutingTable, certified: [String], _ wayIn: IngressSettings) -> [Route] {
         let plain = plainRequests(ServedRoute.all(in: table), consoleName: wayIn.consoleName)
         return consoleRedirect(wayIn) + redirects(certified, except: plain) + tunnelRedirect(wayIn, except: plain)
@@ -30,14 +30,13 @@ extension CaddyConfiguration {
 
     private static let toHTTPS = redirection(to: "https://{http.request.host}", status: 308)
 
-    /// Redirects public clients to HTTPS for names that have a certificate. Applications on private networks can still
-    /// use plain HTTP.
+    /// Redirects public clients to HTTPS for these names. Applications on private networks can still use plain HTTP.
     private static func redirects(_ names: [String], except plain: [Match]) -> [Route] {
         guard !names.isEmpty else { return [] }
         return [
             Route(
                 handle: [toHTTPS],
-                match: [.init(host: names, not: [.init(remote: .init(ranges: privateRanges))] + plain)],
+                match: matches(of: names, except: [.init(remote: .init(ranges: privateRanges))] + plain),
                 terminal: true
             )
         ]

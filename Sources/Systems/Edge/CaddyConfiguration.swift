@@ -31,7 +31,10 @@ package enum CaddyConfiguration {
         let releases: [Route] = [takesReleases ? releaseRoute : noReleases]
         let plainReleases: [Route] = wayIn.isSecure ? [releaseWithoutTLS] : []
         let ownPaths: [Route] = challenges(certificates) + internalAPIRoutes(console) + plainReleases + releases
-        let certified: [String] = (certificates.led ?? certificates.names).sorted()
+        // A name whose order has failed redirects too, or its visitors would send their passwords unencrypted.
+        let expected: Set<String> =
+            wayIn.acme == nil ? [] : wayIn.names(with: table).filter(wayIn.expectsACMECertificate)
+        let certified: [String] = expected.union(certificates.names).sorted()
         let allRedirects = redirectsToHTTPS(table, certified: certified, wayIn)
         var servers = ["edge": server(at: ":\(port)", table, guards + ownPaths + allRedirects + served)]
         if wayIn.isSecure { servers["secure"] = secure(table, guards + releases + served, wayIn, certificates) }

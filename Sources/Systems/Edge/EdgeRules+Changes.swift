@@ -49,7 +49,9 @@ extension RouteOptions {
         if case .roots(_, let name)? = trust { all["trust"] = name }
         if let stripsPath { all["strip"] = "\(stripsPath)" }
         if let allow { all["allow"] = bracketed(allow) }
-        if let login { all["login"] = bracketed(login) }
+        if let login {
+            all["login"] = isUnpublished == true ? "only the operator, until it is published" : bracketed(login)
+        }
         if let openPaths { all["open"] = bracketed(openPaths) }
         for (name, value) in headers ?? [:] { all["header \(name)"] = value }
         for name in removedHeaders ?? [] { all["header \(name)"] = "null" }

@@ -20,6 +20,8 @@ package struct EdgeStatus: Sendable, Equatable, Codable {
     package var problem: String?
     /// The routes whose outside targets the host cannot connect to. They are tested only on request.
     package var unreachableTargets: [String]?
+    /// The reason why a certificate's order has failed, by name. Only the ordering host reports any.
+    package var failedOrders: [String: String]?
 
     package init(
         host: String,

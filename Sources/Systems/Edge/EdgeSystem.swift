@@ -41,9 +41,11 @@ package enum EdgeSystem: System {
     }
 
     private static func acmeResources(in design: Design) -> [Resource] {
-        let lego = Lego.resources(in: design)
-        guard let root = design.estate.edge.acme?.root, let text = design.files[root] else { return lego }
-        return [.file(File(authorityRoot, SealedText(text)))] + lego
+        guard let acme = design.estate.edge.acme else { return [] }
+        // ``NameRecords`` needs dig.
+        let tools = [.packages(Packages("dns-lookups", ["bind9-dnsutils"]))] + Lego.resources(in: design)
+        guard let root = acme.root, let text = design.files[root] else { return tools }
+        return [.file(File(authorityRoot, SealedText(text)))] + tools
     }
 
     /// The configuration for Caddy's first start. Later starts resume the configuration that the agent loaded last.

@@ -86,7 +86,7 @@ package struct IngressSettings: Sendable, Equatable, Codable {
 
     package var isSecure: Bool { acme != nil || !internalNames.isEmpty }
     /// Whether Caddy is reachable from the Internet.
-    var isPublic: Bool { hasTunnel || acme != nil }
+    package var isPublic: Bool { hasTunnel || acme != nil }
 }
 
 /// The certificates that Caddy serves on one host.
@@ -117,13 +117,10 @@ package struct EdgeCertificates: Sendable, Equatable {
     package var pairs: [Pair]
     /// The host that obtains the ACME certificates, or nil if ACME is not used.
     package var source: Source?
-    /// The host names to redirect from HTTP to HTTPS. If nil, every name with a certificate is redirected.
-    package var led: Set<String>?
 
-    package init(pairs: [Pair] = [], source: Source? = nil, led: Set<String>? = nil) {
+    package init(pairs: [Pair] = [], source: Source? = nil) {
         self.pairs = pairs
         self.source = source
-        self.led = led
     }
 
     package var names: Set<String> { Set(pairs.flatMap(\.names)) }
@@ -133,7 +130,6 @@ package struct EdgeCertificates: Sendable, Equatable {
         var limited = self
         for index in pairs.indices { limited.pairs[index].names.removeAll { !served.contains($0) } }
         limited.pairs.removeAll(where: \.names.isEmpty)
-        limited.led = led?.intersection(served)
         return limited
     }
 }

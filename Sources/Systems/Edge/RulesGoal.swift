@@ -44,6 +44,7 @@ struct RulesGoal: Sendable {
                 if above.allow != nil, above.allow == wanted.allow { options.allow = wanted.allow }
                 guard above.login != nil, above.login == wanted.login else { continue }
                 options.login = wanted.login
+                options.isUnpublished = wanted.isUnpublished
                 options.openPaths = wanted.openPaths
             }
             guard options.isGuarded else { continue }

@@ -80,6 +80,7 @@ extension RouteOptions {
         if other.allow != nil { options.allow = other.allow }
         if other.login != nil {
             options.login = other.login
+            options.isUnpublished = other.isUnpublished
             options.openPaths = other.openPaths
         }
         return options

@@ -12,6 +12,8 @@ package enum RouteLoginRequest: Sendable, Codable {
     case share(name: String, pass: String)
     /// Asks whether a page on the name `origin` may send a request to a route of the same application.
     case preflight(route: String, origin: String)
+    /// Exchanges the key of an ``OperatorLink`` for a pass to the name's unpublished routes.
+    case open(name: String, key: String)
 }
 
 /// The agent's decision about a request to a route with a login, or about a ``RouteLoginRequest``.
@@ -22,6 +24,8 @@ package enum LoginVerdict: Sendable, Equatable, Codable {
     case needsLogin
     /// The person is logged in, but the route does not list them.
     case unlisted(person: String)
+    /// The route's stack is not published, and the visitor has not followed an operator's link.
+    case unpublished
     /// The agent knows no login for this route or name.
     case unknownRoute
     /// A new ticket, with a renewed console session if one is due.
@@ -38,6 +42,8 @@ package enum LoginVerdict: Sendable, Equatable, Codable {
 /// The cookie that admits a browser to the routes of one host name.
 package enum LoginPass {
     package static let cookie = "__Host-trivet-pass"
+    /// The cookie for unpublished routes. The same name may also have a route with a login.
+    package static let operatorCookie = "__Host-trivet-operator"
     package static let lifetimeSeconds = 7 * 86400
     /// The header in which the console process gives Caddy a renewed cookie for the visitor.
     package static let renewalHeader = "Trivet-Renewal"
@@ -63,5 +69,19 @@ package struct ConsoleGuest: Sendable, Codable {
     package init(person: String, routes: [String]) {
         self.person = person
         self.routes = routes
+    }
+}
+
+/// A link that opens an unpublished route in the operator's browser.
+package struct OperatorLink: Sendable, Equatable, Codable {
+    package static let path = "/.trivet/open"
+    package static let lifetimeSeconds = 3600
+
+    package var stack: String
+    package var url: String
+
+    package init(stack: String, url: String) {
+        self.stack = stack
+        self.url = url
     }
 }

@@ -13,8 +13,9 @@ package struct GuardRemovalStep: CleanupStep {
 
     package func decide(_ state: RouteRulesStep.State) -> Decision<RouteRulesStep.Action> {
         guard case .success(let stored) = state.stored else { return state.waitingForHosts }
-        let before = rules.goal.beforeDeployment(over: stored.content)
-        let after = rules.goal.afterDeployment(over: stored.content)
+        let goal = rules.goal(over: stored.content, state)
+        let before = goal.beforeDeployment(over: stored.content)
+        let after = goal.afterDeployment(over: stored.content)
         guard before != after else { return state.waitingForHosts }
         let summary = "remove logins and allow-lists, if all deployments succeed"
         return Decision([state.action(Self.actionID, summary, from: before, to: after)])

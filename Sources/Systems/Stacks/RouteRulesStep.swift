@@ -10,6 +10,8 @@ package struct RouteRulesStep: ClusterStep {
         var reachable: [String]
         /// The progress of each host whose agent responds and can enforce rules.
         var agents: [String: RulesProgress]
+        /// See ``Publication/absentStacks(asking:of:)``.
+        var absentStacks: [String: Bool] = [:]
     }
 
     package struct Action: ClusterAction {
@@ -27,26 +29,42 @@ package struct RouteRulesStep: ClusterStep {
 
     let goal: RulesGoal
     let hostNames: [String]
+    var publication = Publication()
 
     package var subject: String { "the configuration of the routes" }
     package var hint: String { "see `trivet routes`, and `journalctl -u trivet-agent` on the hosts" }
 
     package func observe(_ hosts: any HostAccess) async -> State {
-        async let agents = Self.progress(of: hosts, within: goal.rules == EdgeRules() ? 2 : 10)
+        async let agents = Self.progress(of: hosts, within: hasRules ? 10 : 2)
         let seen = await SwarmState.read(hosts)
         let manager = SwarmState.manager(among: hosts, seen: seen)
         let isFresh = hosts.failures.isEmpty && seen.values.allSatisfy { $0.onceRunning == .inactive }
         var stored = Result<StoredRules.Revision, Failure>.success(StoredRules.Revision())
-        if let manager {
-            do {
-                stored = .success(try await StoredRules.read(from: hosts.docker(on: manager)))
-            } catch {
-                stored = .failure(Failure.of(error, while: "reading the routes' rules").on(manager))
-            }
-        } else if !isFresh {
-            stored = .failure(Self.noManager)
+        var absent: [String: Bool] = [:]
+        do {
+            guard manager != nil || isFresh else { throw Self.noManager }
+            if let manager { stored = .success(try await StoredRules.read(from: hosts.docker(on: manager))) }
+            absent = try await publication.absentStacks(asking: manager, of: hosts)
+        } catch {
+            let failure = Failure.of(error, while: "reading the routes' rules")
+            stored = .failure(manager.map(failure.on) ?? failure)
         }
-        return State(stored: stored, manager: manager, reachable: hosts.reachable, agents: await agents)
+        return State(
+            stored: stored,
+            manager: manager,
+            reachable: hosts.reachable,
+            agents: await agents,
+            absentStacks: absent
+        )
+    }
+
+    private var hasRules: Bool { goal.rules != EdgeRules() || publication.mayCloseAny }
+
+    /// Returns the goal with the routes of unpublished stacks closed.
+    func goal(over stored: StoredRules, _ state: State) -> RulesGoal {
+        var goal = goal
+        goal.rules = publication.closing(goal.rules, stored: stored, absent: state.absentStacks)
+        return goal
     }
 
     /// Assumes that the agents which the plan starts or restarts can enforce rules.
@@ -63,9 +81,9 @@ package struct RouteRulesStep: ClusterStep {
         switch state.stored {
         case .failure(let failure):
             // The plan of an estate without rules does not depend on reading them.
-            return goal.rules == EdgeRules() ? state.waitingForHosts : Decision(failure: failure)
+            return hasRules ? Decision(failure: failure) : state.waitingForHosts
         case .success(let stored):
-            let next = goal.beforeDeployment(over: stored.content)
+            let next = goal(over: stored.content, state).beforeDeployment(over: stored.content)
             let isLost = state.highestNumber > stored.number
             guard next != stored.content || isLost else { return state.waitingForHosts }
             if let refusal = refusal(in: state) { return Decision(failure: refusal) }
@@ -127,13 +145,14 @@ extension RouteRulesStep {
         }
         self.init(
             goal: RulesGoal(rules: rules, services: services, stack: design.selection.stack),
-            hostNames: design.estate.hosts.map(\.name)
+            hostNames: design.estate.hosts.map(\.name),
+            publication: Publication(design, rules: rules)
         )
     }
 
     /// Whether the stack may be deployed only after this step has succeeded.
     func isNeeded(by stack: StackSpec) -> Bool {
-        stack.routes.contains { goal.rules.routes[$0.key.description] != nil }
+        publication.mayClose(stack.name) || stack.routes.contains { goal.rules.routes[$0.key.description] != nil }
     }
 }
 

@@ -44,8 +44,10 @@ package struct VolumeSeeding: ClusterStep {
         ).whileProgressing
     }
 
+    package func observe(_ hosts: any HostAccess) async -> [String: [String]] { await Self.volumes(on: hosts) }
+
     /// The volumes that each host has.
-    package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
+    static func volumes(on hosts: any HostAccess) async -> [String: [String]] {
         await hosts.each {
             try await hosts.run(Command("ls", ["\(VolumeConfig.root)/volumes"], timeout: 20), on: $0).lines
         }.byHost

@@ -61,7 +61,9 @@ package struct NodeLabels: ClusterStep {
         return hosts.reduce(into: State(manager: manager, expected: access.reachable)) { state, host in
             let own = seen[host.name]
             guard own?.onceRunning != .inactive else { return }
-            state.nodes[host.name] = nodes.first { node in own?.member.map { $0.node == node.id } ?? (node.host == host.name) }
+            state.nodes[host.name] = nodes.first { node in
+                own?.member.map { $0.node == node.id } ?? (node.host == host.name)
+            }
         }
     }
 

@@ -55,7 +55,7 @@ package struct SwarmListing: Sendable {
                 node: nodes.first { $0.id == task.node },
                 desired: task.desiredState,
                 state: task.status?.state,
-                error: task.status?.error ?? "",
+                error: task.explainedError ?? "",
                 hasFinished: finished.contains(task.id)
             )
         }

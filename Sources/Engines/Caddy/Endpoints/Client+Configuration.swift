@@ -3,7 +3,8 @@ extension Caddy.Client {
     package func configuration() async throws -> [UInt8] { try await call(.get, "/config/") }
 
     /// Replaces Caddy's whole configuration atomically. An invalid configuration changes nothing.
-    package func load(_ configuration: String) async throws {
-        _ = try await call(.post, "/load", body: Array(configuration.utf8))
+    package func load(_ configuration: String, evenIfUnchanged: Bool = false) async throws {
+        let headers = evenIfUnchanged ? [("Cache-Control", "must-revalidate")] : []
+        _ = try await call(.post, "/load", headers: headers, body: Array(configuration.utf8))
     }
 }
