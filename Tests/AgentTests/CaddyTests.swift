@@ -20,7 +20,7 @@ struct CaddyTests {
     @Test func `a certificate is dropped when no route uses it`() {
         func certificates(_ groups: [String]...) -> EdgeCertificates {
             let pairs = groups.map { EdgeCertificates.Pair(names: $0, chain: "chain", key: Secret("key"), until: 1) }
-            return EdgeCertificates(pairs: pairs, source: .here, led: Set(groups.joined()))
+            return EdgeCertificates(pairs: pairs, source: .here)
         }
         let before = certificates(["*.a.test", "x.a.test"], ["b.test"])
         #expect(before.limited(to: ["*.a.test", "c.test"]) == certificates(["*.a.test"]))

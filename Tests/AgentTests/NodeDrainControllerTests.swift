@@ -12,6 +12,7 @@ import Testing
 @Suite(.recordedCommands) struct NodeDrainControllerTests {
     /// Docker on the host of node `a`.
     final class Swarm: Docker.SwarmSource {
+        let roster = Docker.Roster()
         let leader: String
         let labels: Mutex<[String: String]>
         let drained = Mutex<Set<String>>([])

@@ -55,6 +55,7 @@ extension EndToEnd.Access {
             let setUp =
                 "ip address add \(prefix)::1/64 dev eth1 nodad; echo 'Port 2201' > /etc/ssh/sshd_config.d/port.conf"
             try await lab.on("kestrel", "\(setUp); systemctl restart ssh").expect(0)
+            try await lab.on("kestrel", "cat /root/.ssh/authorized_keys > /home/admin/.ssh/authorized_keys").expect(0)
             try lab.edit("trivet.yaml", "root@\(lab.hosts[0].outside)", "\"admin@[\(prefix)::1]:2201\"")
             try await lab.trivet("trust", "--yes").expect(0)
             try await lab.trivet("apply", "--yes", "--only", "firewall").expect(2).says(

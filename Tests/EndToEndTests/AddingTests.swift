@@ -14,6 +14,7 @@ extension EndToEnd.Deploying {
                 "wrote stacks/wiki/data/",
                 "wiki.weather.example"
             )
+            try lab.publish()
             try await lab.trivet("plan", "--only", "stacks").says(
                 "no host meets the constraints",
                 "labels: { disk: ssd }"

@@ -66,7 +66,10 @@ extension EndToEnd.DatabaseFailures {
         #expect(try await lab.ask("SELECT count(*) FROM forum.ledger", on: host) == "1")
         // The leader must unmark the host although it has no CephFS mount, because this estate does not use Ceph.
         try await eventually("\(host) is no longer marked as lost", within: .seconds(60), every: .seconds(1)) {
-            let labels = try await lab.on(other, "docker node inspect --format '{{.Spec.Labels}}' \(host)")
+            let labels = try await lab.on(
+                other,
+                "docker node inspect --format '{{.Spec.Labels}}' \(TestLab.node(host))"
+            )
             return labels.succeeded && !labels.output.contains("trivet.lost")
         }
     }

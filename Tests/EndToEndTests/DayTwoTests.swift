@@ -51,8 +51,8 @@ extension EndToEnd.DayTwo {
                 try await lab.trivet("host", "reboot", host).expect(0).says("\(host) was rebooted")
             }
             #expect(try await lab.on(host, boot).output != before)
-            let node = "docker node inspect -f '{{.Spec.Availability}} {{len .Spec.Labels}}' \(host)"
-            try await lab.on(lab.leader(), node).expect(0).says("active 0")
+            let node = "docker node inspect -f '{{.Spec.Availability}} {{len .Spec.Labels}}' \(TestLab.node(host))"
+            try await lab.on(lab.leader(), node).expect(0).says("active 1")
             try await lab.on(other, "ceph osd dump --format json").expect(0).says(#""crush_node_flags":{}"#)
             try await eventually("all is well again", within: .seconds(60)) { try await lab.isWell() }
         }
@@ -70,9 +70,10 @@ extension EndToEnd.DayTwo {
                 "the estate is not fault-tolerant, so draining this host could cause an outage",
                 "--force"
             )
-            try await lab.on("kestrel", "docker node inspect -f '{{.Spec.Availability}}' merlin").expect(0).says(
-                "active"
-            )
+            try await lab.on("kestrel", "docker node inspect -f '{{.Spec.Availability}}' \(TestLab.node("merlin"))")
+                .expect(0).says(
+                    "active"
+                )
         }
     }
 

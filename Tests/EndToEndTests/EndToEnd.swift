@@ -52,6 +52,7 @@ enum EndToEnd {
     @Suite struct Workers {}
     @Suite struct Servers {}
     @Suite struct Growing {}
+    @Suite struct FirstDay {}
     @Suite struct PlainServers {}
     @Suite struct OlderDebian {}
     @Suite struct Upgrading {}

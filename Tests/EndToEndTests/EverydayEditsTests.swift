@@ -78,7 +78,8 @@ extension EndToEnd.Deploying {
             #expect(try await lab.on("merlin", "docker service ps -q private_app").output == tasks)
 
             // The other host has never pulled from this registry, and gets only the login that Swarm has stored.
-            let move = "--constraint-rm node.hostname==merlin --constraint-add node.hostname==osprey"
+            let move =
+                "--constraint-rm node.labels.trivet.host==merlin --constraint-add node.labels.trivet.host==osprey"
             try await lab.on("merlin", "docker service update -qd \(move) private_app").expect(0)
             try await eventually("the service runs on the other host", within: .seconds(60)) {
                 try await lab.on("osprey", "docker ps -qf name=private_app | grep -q .").succeeded

@@ -57,7 +57,9 @@ extension EndToEnd.FromOutside {
                 "      almanac.weather.example: app:80\n",
                 "      almanac.weather.example: app:80\n      refused.example: app:80\n"
             )
-            try await lab.trivet("apply", "--yes").expect(0)
+            try await lab.trivet("apply", "--yes").expect(0).says("refused.example has no certificate yet").doesNotSay(
+                "Done."
+            )
             try await eventually("status quotes the authority", within: .seconds(60)) {
                 try await lab.trivet("status", timeout: 30).words.contains("no certificate for refused.example yet: ")
             } orSaying: {
@@ -65,7 +67,7 @@ extension EndToEnd.FromOutside {
             }
             let root = try await lab.publicRoot()
             #expect(try await lab.visit("https://weather.example/", at: lab.hosts[0].outside, root: root).code == 200)
-            #expect(try await lab.visit("http://refused.example/", at: lab.hosts[0].outside, root: root).code == 200)
+            #expect(try await lab.visit("http://refused.example/", at: lab.hosts[0].outside, root: root).code == 308)
         }
     }
 

@@ -50,7 +50,8 @@ extension EndToEnd.Growing {
         }
         try await lab.trivet("apply", "--yes", timeout: 500).expect(0).says("remove the host \(last)")
         try await Self.becomes(lab, disks: 3)
-        try await lab.on(first, "ceph osd tree; ceph auth ls; docker node ls").expect(0).doesNotSay(last, "osd.3")
+        try await lab.on(first, "ceph osd tree; ceph auth ls; docker node inspect $(docker node ls -q)").expect(0)
+            .doesNotSay(last, "osd.3")
         try await lab.on(lab.names[1], "sha256sum \(Self.file)").expect(0).says(String(sum.prefix(64)))
         try await Labs.down(Labs.four)
     }
@@ -101,7 +102,7 @@ extension EndToEnd.Growing {
     private static func write(_ lab: TestLab, hosts: Int, withDisks: Int? = nil) throws {
         let lines = lab.hosts.prefix(hosts).enumerated().map { index, host in
             let disks = index < withDisks ?? hosts ? ", disks: [/dev/vdb]" : ""
-            return "  \(host.host): { ssh: root@\(host.outside), address: \(host.private)\(disks) }"
+            return "  \(host.host): { ssh: \(host.login), address: \(host.private)\(disks) }"
         }
         let range = try lab.host(lab.names[0]).private.split(separator: ".").dropLast().joined(separator: ".")
         let admin = try lab.host(lab.names[0]).outside.split(separator: ".").dropLast().joined(separator: ".")

@@ -10,13 +10,14 @@ extension EndToEnd.PlainServers {
         let lab = try await PlainEstate().lab
         try HostFile.remove("\(lab.directory)/trivet.yaml")
         try await lab.run(["init", "--yes", "--name", "plain"] + lab.hosts.map { "root@\($0.outside)" }).expect(0)
-            .says("kestrel has no empty disk", "WireGuard connects them")
+            .says("host1 has no empty disk", "WireGuard encrypts", "so Trivet logs in as admin@")
+        for (place, name) in lab.names.enumerated() { try lab.edit("trivet.yaml", "host\(place + 1)", name) }
         // The hosts share this machine's disk.
         try lab.write("trivet.yaml", lab.read("trivet.yaml").replacing(/file: \d+G/, with: "file: 5G"))
         let block = "add table ip provider; add chain ip provider in { type filter hook input priority 0; }"
         try await lab.inNetwork(of: "osprey", "nft", "\(block); add rule ip provider in udp dport 9743 drop")
         try await lab.inNetwork(of: "osprey", "nft", "add rule ip provider in udp sport 9743 drop")
-        try await lab.trivet("apply", "--yes").expect(1).says("no UDP packet passes between kestrel and osprey")
+        try await lab.trivet("apply", "--yes").expect(1).says("no UDP packet passes between kestrel", "and osprey")
         try await lab.on("kestrel", "ls /etc/trivet").expect(2)
         try await lab.inNetwork(of: "osprey", "nft", "delete table ip provider")
     }
@@ -45,6 +46,20 @@ extension EndToEnd.PlainServers {
         }
         try await lab.trivet("status").expect(0).says("survive the loss of any one host", "2222  hello_web  every host")
         try await lab.trivet("plan", "--exit-code").expect(0)
+    }
+
+    @Test func `hosts with the same hostname are told apart by a move, a run and a drain`() async throws {
+        let estate = try await PlainEstate()
+        let lab = estate.lab
+        for host in ["merlin", "kestrel"] {
+            try await lab.trivet("service", "move", "hello_web", host, "--yes").expect(0)
+            #expect(try await lab.places(of: "hello_web") == [host])
+        }
+        try await lab.trivet("run", "hello_web", "--", "/bin/busybox", "echo", "once").expect(0).says("once")
+        try await lab.trivet("host", "drain", "kestrel").expect(0)
+        try await lab.trivet("status").says("kestrel is drained").doesNotSay("merlin is drained", "VPS-4711")
+        try await lab.trivet("host", "resume", "kestrel").expect(0)
+        try await estate.serves()
     }
 
     @Test func `a service learns the client's address through the PROXY protocol`() async throws {
@@ -181,7 +196,7 @@ extension EndToEnd.PlainServers {
     @Test func `one server grows into the mesh, and keeps its database`() async throws {
         let lab = try await Labs.up(PlainEstate.name, "--hosts", "3", "--rented")
         let rest = "monitoring: off\ndatabase: { databases: { notes: { password: !secret notes } } }\n"
-        let hosts = lab.hosts.map { "  \($0.host): { ssh: root@\($0.outside), disks: [{ file: 5G }] }\n" }
+        let hosts = lab.hosts.map { "  \($0.host): { ssh: \($0.login), disks: [{ file: 5G }] }\n" }
         let one = "hosts: { kestrel: root@\(lab.hosts[0].outside) }\nnetwork: { admin: [\(lab.internet)] }\n"
         try lab.write("trivet.yaml", "estate: plain\n\(one)\(rest)")
         try await lab.trivet("init").expect(0)
@@ -249,6 +264,7 @@ private struct PlainEstate {
         let copy = #"cp -rT "$0" "$1" && cd "$1" && mv hello.yaml compose.yaml && rm -f trivet.yaml"#
         try await Shell.check(Command("sh", ["-c", copy, "\(UnderTest.project)/examples/one-host", source]))
         try await lab.trivet("add", source, "--route", "\(route)=web:80", "--yes").expect(0)
+        try lab.publish()
     }
 
     /// Waits until each host's public port delivers the whole file of 15 MB.
@@ -293,7 +309,7 @@ private struct PlainEstate {
             for host in lab.hosts {
                 try await sendAgent(of: host.host, to: cloud)
                 // The lab's addresses are not routable, so they must be named.
-                try lab.edit("trivet.yaml", "root@\(host.outside),", "root@\(host.outside), public: \(host.outside),")
+                try lab.edit("trivet.yaml", "\(host.login),", "\(host.login), public: \(host.outside),")
             }
             try lab.edit("trivet.yaml", "acme: { ", "acme: { \(Self.records)")
             try await lab.trivet("secret", "set", "dns", input: "test-token").expect(0)

@@ -6,19 +6,20 @@ extension EndToEnd.PowerAndCables {
         async throws
     {
         let lab = try await Labs.shared.weather()
-        let nodes = "docker node ls --format '{{.Hostname}} {{.Availability}}'"
+        let nodes =
+            #"docker node inspect -f '{{index .Spec.Labels "trivet.host"}} {{.Spec.Availability}}' $(docker node ls -q)"#
         try await lab.restoring {
             try await lab.onAll("systemctl stop trivet-agent")
             for (host, availability) in ["kestrel": "pause", "merlin": "pause", "osprey": "drain"] {
                 let change = "--label-add trivet.routes-first=yes --availability \(availability)"
-                try await lab.on("kestrel", "docker node update \(change) \(host)").expect(0)
+                try await lab.on("kestrel", "docker node update \(change) \(TestLab.node(host))").expect(0)
             }
             try await lab.on("kestrel", "systemctl restart trivet-resume-nodes").expect(0)
             try await eventually("the labels are gone", within: .seconds(45)) {
                 try await lab.on("kestrel", "docker node ls -q -f node.label=trivet.routes-first").lines.isEmpty
             }
-            try await lab.on("kestrel", nodes).says("kestrel Active", "merlin Active", "osprey Drain")
-            try await lab.on("kestrel", "docker node update --availability active osprey").expect(0)
+            try await lab.on("kestrel", nodes).says("kestrel active", "merlin active", "osprey drain")
+            try await lab.on("kestrel", "docker node update --availability active \(TestLab.node("osprey"))").expect(0)
             try await lab.onAll("systemctl start trivet-agent")
         }
     }
@@ -27,7 +28,7 @@ extension EndToEnd.PowerAndCables {
         let lab = try await Labs.shared.weather()
         func setAvailability(_ value: String) async throws {
             for host in lab.names {
-                try await lab.on(host, "docker node update --availability \(value) \(host)").expect(0)
+                try await lab.on(host, "docker node update --availability \(value) \(TestLab.node(host))").expect(0)
             }
         }
         try await lab.restoring {

@@ -65,7 +65,7 @@ extension EndToEnd.PowerAndCables {
             try await lab.on(leader, "systemctl stop docker.socket docker trivet-agent").expect(0)
             try await lab.on(other, "timeout 3 docker node ls").expect(0)
             try await lab.on(leader, "systemctl start docker; systemctl stop trivet-agent; sleep 4").expect(0)
-            try await lab.on(other, "docker node update --label-add trivet.lost=yes \(leader)").expect(0)
+            try await lab.on(other, "docker node update --label-add trivet.lost=yes \(TestLab.node(leader))").expect(0)
             try await eventually("status names the mark", within: .seconds(60)) {
                 try await lab.trivet("status").words.contains("--label-rm trivet.lost")
             }
@@ -142,7 +142,7 @@ extension EndToEnd.PowerAndCables {
     /// Closes all other hosts to new tasks for the moment in which the service restarts.
     private static func put(_ service: String, on host: String, of lab: TestLab) async throws {
         guard try await lab.places(of: service) != [host] else { return }
-        let others = lab.names.filter { $0 != host }.joined(separator: " ")
+        let others = lab.names.filter { $0 != host }.map(TestLab.node).joined(separator: " ")
         let script = """
             for node in \(others); do docker node update --availability pause $node; done
             docker service update --quiet --force \(service)

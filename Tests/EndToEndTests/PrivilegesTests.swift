@@ -9,6 +9,7 @@ extension EndToEnd.Deploying {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let source = try Self.writeProbe(beside: lab)
+            try lab.removeEgressLimit()
             try await lab.trivet(
                 "add",
                 source,

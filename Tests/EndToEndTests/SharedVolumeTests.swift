@@ -71,6 +71,7 @@ private actor NotesApplication {
         try await Shell.check(Command("rm", ["-rf", "\(lab.directory)/stacks/jotter"]))
         let source = "\(UnderTest.project)/Tests/Applications/jotter"
         try await lab.trivet("add", source, "--route", "jotter.example=web:80", "--yes").expect(0)
+        try lab.publish()
         return NotesApplication(lab: lab)
     }
 

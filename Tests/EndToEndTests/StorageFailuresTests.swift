@@ -208,7 +208,7 @@ extension EndToEnd.StorageFailures {
         let leader = try await lab.leader()
         let question =
             switch role {
-            case .leader: "hostname"
+            case .leader: "echo \(leader)"
             case .server: "ceph mds stat 2> /dev/null | sed -nE 's/.*0=([a-z0-9-]+)=up:active.*/\\1/p'"
             case .monitor: "ceph quorum_status | sed -nE 's/.*\"quorum_leader_name\": *\"([a-z0-9-]+)\".*/\\1/p'"
             }
@@ -257,7 +257,7 @@ extension EndToEnd.StorageFailures {
 
     private static func put(on host: String, of lab: TestLab) async throws {
         guard try await lab.places(of: service) != [host] else { return }
-        let others = lab.names.filter { $0 != host }.joined(separator: " ")
+        let others = lab.names.filter { $0 != host }.map(TestLab.node).joined(separator: " ")
         let script = """
             for node in \(others); do docker node update --availability pause $node; done
             docker service update --quiet --force \(service)

@@ -6,8 +6,8 @@ extension EndToEnd.WaysIn {
     @Test func `a login that is not root works through sudo`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            try lab.edit("trivet.yaml", "ssh: root@", "ssh: admin@")
-            try await lab.on("merlin", "rm /etc/chrony/conf.d/trivet.conf").expect(0)
+            #expect(try lab.read("trivet.yaml").contains("osprey: { ssh: admin@"))
+            try await lab.on("osprey", "rm /etc/chrony/conf.d/trivet.conf").expect(0)
             try await lab.trivet("plan").expect(0).says("Plan: ")
             try await lab.trivet("apply", "--yes").expect(0).says("Done.")
             try await lab.trivet("status").expect(0).says("all is well")
@@ -18,11 +18,12 @@ extension EndToEnd.WaysIn {
     @Test func `a login that may not use sudo is told which line to write`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            try lab.edit("trivet.yaml", "ssh: root@", "ssh: nosudo@")
+            try await lab.on("osprey", "mv /etc/sudoers.d/admin /root").expect(0)
             let result = try await lab.trivet("plan").expect(1)
+            try await lab.on("osprey", "mv /root/admin /etc/sudoers.d").expect(0)
             result.says(
-                "nosudo may not use sudo without a password",
-                "nosudo ALL=(ALL) NOPASSWD: ALL",
+                "admin may not use sudo without a password",
+                "admin ALL=(ALL) NOPASSWD: ALL",
                 "/etc/sudoers.d/trivet"
             )
         }
@@ -38,7 +39,7 @@ extension EndToEnd.WaysIn {
             )
             try lab.edit(
                 "trivet.yaml",
-                "ssh: root@\(try lab.host("osprey").outside)",
+                "ssh: \(try lab.host("osprey").login)",
                 "ssh: daemon@\(try lab.host("osprey").outside)"
             )
             let result = try await lab.trivet("plan").expect(1)

@@ -20,7 +20,7 @@ extension EndToEnd.Workers {
         let managers = lab.names.filter { $0 != worker }
         for host in managers {
             // A node changes by itself too: then Docker refuses once.
-            let drain = "docker node update --availability drain \(host)"
+            let drain = "docker node update --availability drain \(TestLab.node(host))"
             try await lab.on(managers[0], "\(drain) || { sleep 1; \(drain); }").expect(0)
         }
         try await eventually("the worker runs it", within: .seconds(60)) {

@@ -12,9 +12,6 @@ import Testing
         if command.arguments.contains("info") {
             return #"{"NodeID":"1","LocalNodeState":"active","ControlAvailable":true}"#
         }
-        if command.arguments.contains("node") {
-            return #"{"ID":"1","Hostname":"a","Status":"Ready","ManagerStatus":"Leader"}"#
-        }
         return ""
     } agent: {
         SwarmSample(services: ["blog_app", "site_web"].map { SwarmSample.service($0, update: "updating") }).answer(
@@ -52,6 +49,38 @@ import Testing
             next: "run `trivet ps blog` to see the progress"
         )
         #expect(await Self.follow(stopping: true) == ([left], []))
+    }
+
+    @Test func `the stacks of a first apply are waited for, although no Swarm existed before it`() async {
+        let hasSwarm = Mutex(false)
+        let hosts = FakeHosts(["a"]) { _ in
+            let state = hasSwarm.withLock { $0 } ? "active" : "inactive"
+            return #"{"NodeID":"1","LocalNodeState":"\#(state)","ControlAvailable":true}"#
+        } agent: {
+            let task = SwarmSample.task("t", "pending", error: "no suitable node (missing plugin on 1 node)")
+            return SwarmSample(services: [SwarmSample.service("site_web")], tasks: [task]).answer($0.path)
+        }
+        let stack = ResourceID(kind: Stack.kind, name: "site")
+        let step = Plan.Step(
+            host: nil,
+            system: SystemName("stacks"),
+            resource: stack,
+            change: Change(.create, "deploy"),
+            stage: 0
+        )
+        let follower = await DeploymentFollower.begin(
+            Plan(estate: "tern", steps: [step]),
+            of: hosts,
+            time: ExecutionTests.stopwatch()
+        )
+        hasSwarm.withLock { $0 = true }
+        let failures = await follower.follow(
+            [StackSpec(name: "site", compose: "")],
+            timeout: .seconds(300),
+            stopping: { false }
+        ) { _ in }
+        #expect(failures.map(\.kind) == [.timeout])
+        #expect(failures.first?.description.contains("takes up to 20 s") == true, "\(failures)")
     }
 
     @Test func `each stack that changes is waited for in its turn, and each that is late is named`() async {

@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 import Planning
 import Synchronization
@@ -8,6 +9,7 @@ import Testing
 
 /// Hosts that are values: each applies what it is told, or fails as a test says.
 final class FakeHosts: HostAccess {
+    let roster = Docker.Roster()
     let reachable: [String]
     let failures: [Failure]
     private let refusing: Set<String>

@@ -33,7 +33,8 @@ import Testing
                 ] + values.entries
             )
             let build = ImageScript.Build(image: Self.image, file: "Dockerfile", options: values.options)
-            let script = ImageScript.build(build, archive: archive.size)
+            let daemon = "builder_lock=\(folder.path)/lock; start_builder() { :; }; stop_builder() { :; }\n"
+            let script = ImageScript.build(build, archive: archive.size, builder: ShellFile(Array(daemon.utf8)))
             let path = "PATH=\(folder.path):/usr/bin:/bin"
             let (wanted, end) = AsyncStream<Void>.makeStream()
             let isSent = OneTimeFlag()

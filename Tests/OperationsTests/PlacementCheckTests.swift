@@ -10,7 +10,7 @@ import Testing
 struct PlacementCheckTests {
     @Test(arguments: [
         (["node.labels.disk==SSD"], nil), (["node.labels.hand == yes", "node.role == manager"], nil),
-        (["node.labels.none != x"], nil),
+        (["node.labels.none != x"], nil), (["node.hostname == b"], nil), (["node.hostname == vps.Example"], nil),
         (["node.labels.old == yes"], "`labels: { old: yes }`"), (["node.hostname == c"], "the hosts are a, b"),
         (["node.labels.disk == ssd", "node.hostname == a"], "one host meets them all"),
     ])
@@ -29,7 +29,8 @@ struct PlacementCheckTests {
             stacks: [Stack(name: "site", text: "", services: [service])],
             certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret(""))
         )
-        let node = #"{"ID":"a","Spec":{"Labels":{"hand":"yes","old":"yes","trivet.labels":"old"}}}"#
+        let node =
+            #"{"ID":"a","Description":{"Hostname":"VPS.example"},"Spec":{"Labels":{"hand":"yes","old":"yes","trivet.labels":"old"}}}"#
         let refusal = PlacementCheck.refusals(
             in: design,
             nodes: ["a": try JSONDecoder().decode(Docker.Node.self, from: Data(node.utf8))]

@@ -88,18 +88,19 @@ import Testing
             case "$*" in
             'node inspect '*) echo 'ready active' ;;
             'service inspect '*) cat placement 2> /dev/null ;;
-            *--constraint-add*) echo '[node.hostname==merlin]' > placement ;;
+            *--constraint-add*) echo '[node.id==n2]' > placement ;;
             *--constraint-rm*) rm placement && touch released ;;
             esac
             """
         try Data(docker.utf8).write(to: URL(filePath: "\(directory)/docker"))
         try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: "\(directory)/docker")
         let service = ServiceChange.Service(name: "site_station", replicas: 1)
-        let move = try #require(try ServiceChange.move(to: "merlin").command(for: service))
+        let nodes = [SwarmNode(id: "n2", name: "merlin", manager: true)]
+        let move = try #require(try ServiceChange.move(to: "merlin").command(for: service, among: nodes))
         // The outer shell stands for the session.
         let script = "PATH=\(directory):$PATH; \(move); cat \(directory)/placement"
         let session = try await Shell.run(Command("sh", ["-c", script]))
-        #expect(session.output == "[node.hostname==merlin]\n")
+        #expect(session.output == "[node.id==n2]\n")
         let waiting = "until [ -e \(directory)/released ]; do sleep 0.02; done"
         #expect(try await Shell.run(Command("sh", ["-c", waiting], timeout: 20)).succeeded)
     }

@@ -15,7 +15,7 @@ import Testing
         let swarm = SwarmListing(
             services: sample.list("/services"),
             tasks: sample.list("/tasks"),
-            nodes: sample.list("/nodes")
+            nodes: sample.identifiedNodes
         )
         return progress.advances(
             swarm,

@@ -19,7 +19,7 @@ struct SurveyTests {
     }
 
     @Test func `a busy manager is not called absent`() async throws {
-        let estate = FakeEstate(["a"]) { $0.troubles = [("docker node ls", .answerIsLost)] }
+        let estate = FakeEstate(["a"]) { $0.troubles = [("/nodes", .answerIsLost)] }
         let design = Design(
             estate: Estate(name: "tern", hosts: []),
             stacks: [],

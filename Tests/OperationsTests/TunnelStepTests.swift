@@ -11,6 +11,7 @@ import Testing
 
 /// Hosts that keep what they are given, and whose connectors connect at once.
 private final class ConnectorHosts: HostAccess {
+    let roster = Docker.Roster()
     let reachable: [String]
     let failures: [Failure] = []
     /// Contents of files by `HOST PATH`.

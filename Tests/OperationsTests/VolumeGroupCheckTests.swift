@@ -29,7 +29,7 @@ struct VolumeGroupCheckTests {
         let swarm = SwarmListing(
             services: sample.list("/services"),
             tasks: sample.list("/tasks"),
-            nodes: sample.list("/nodes")
+            nodes: sample.identifiedNodes
         )
         let stack = try #require(result.stacks.first)
         #expect(VolumeGroupCheck.refusal(toGather: stack, in: swarm)?.words == words)

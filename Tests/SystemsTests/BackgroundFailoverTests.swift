@@ -34,7 +34,7 @@ struct BackgroundFailoverTests {
             sample.services.append(#"{"ID":"\#(name)","Spec":{"Name":"\#(name)","TaskTemplate":\#(template)}}"#)
         }
         var swarm = SwarmSnapshot(
-            nodes: sample.list("/nodes"),
+            nodes: sample.identifiedNodes,
             services: sample.list("/services"),
             tasks: sample.list("/tasks")
         )

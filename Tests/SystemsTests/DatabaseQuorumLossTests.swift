@@ -1,3 +1,4 @@
+import EngineTypes
 import Foundation
 import Planning
 import Synchronization
@@ -6,6 +7,7 @@ import Testing
 
 /// Three members, of which `a` has dropped out of the cluster since it was observed.
 private final class Members: HostAccess {
+    let roster = Docker.Roster()
     let reachable = ["a", "b", "c"]
     let failures: [Failure] = []
     /// The hosts that were sent a statement, in order.

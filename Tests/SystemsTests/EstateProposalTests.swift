@@ -9,7 +9,7 @@ import Testing
         let usual = [
             "system debian trixie", "name Debian 13", "hostname debian", "processor amd64", "memory 8000000",
             "room ext4 \(2 << 30) \(150 << 30)", "connection 198.51.100.7 50000 203.0.113.\(number) 22",
-            "address eth0 203.0.113.\(number)/32", "key key\(number)",
+            "address eth0 203.0.113.\(number)/32", "route eth0 default", "key key\(number)",
         ]
         let login = try #require(SSHTarget(remote: "root@203.0.113.\(number)"))
         return ServerSurvey(login: login, output: (lines + usual).joined(separator: "\n"))
@@ -34,7 +34,7 @@ import Testing
         #expect(estate.edge.acme != nil)
     }
 
-    @Test func `prefers an empty disk, and a cloud's private network with its single addresses`() throws {
+    @Test func `prefers an empty disk, and encrypts even a cloud's private network`() throws {
         let servers = try (1...3).map {
             try server(
                 $0,
@@ -47,7 +47,33 @@ import Testing
         let estate = try estate(servers)
         #expect(estate.hosts.map(\.name) == ["web1", "web2", "web3"])
         #expect(estate.hosts[1].disks == ["/dev/disk/by-id/scsi-2"] && estate.hosts[1].fileBytes == nil)
-        #expect(estate.network.privateRange == AddressRange("10.0.0.0/16") && !estate.network.isMesh)
+        #expect(estate.network.isMesh && estate.meshEndpoints?["web2"] == "10.0.0.2")
+        #expect(estate.publicAddresses == ["203.0.113.1", "203.0.113.2", "203.0.113.3"])
+    }
+
+    @Test func `admits SSH with keys from anywhere, and shows how to narrow that`() throws {
+        let text = proposal([try server(1)]).text
+        #expect(try estate([server(1)]).network.ssh == .anywhere)
+        let narrowed = text.replacing("  ssh: anywhere\n", with: "").replacing(/# (ssh|admin):/) { "\($0.1):" }
+        let network = EstateReader.read(narrowed, file: "trivet.yaml").value?.network
+        #expect(network?.ssh == .admin && network?.isAdmin("198.51.100.7") == true)
+    }
+
+    @Test func `names each disk that Ceph does not get`() throws {
+        let disks = [
+            "skipped \(75 << 30) /dev/nvme1n1 may be erased when the server stops",
+            "skipped \(40 << 30) /dev/sdb is not empty (ext4)", "device \(2 << 30) /dev/sdc",
+        ]
+        let said = proposal(try [server(1, disks.joined(separator: "\n")), server(2), server(3)]).choices.joined()
+        for words in ["/dev/nvme1n1 (75 GiB), which may be erased", "(ext4)", "sdc (2.0 GiB)", "trivet host wipe"] {
+            #expect(said.contains(words), "\(said)")
+        }
+    }
+
+    @Test func `is refused for a server without IPv4`() throws {
+        let login = try #require(SSHTarget(remote: "root@[2001:db8::1]"))
+        let obstacles = proposal([ServerSurvey(login: login, output: "system debian trixie")]).obstacles
+        #expect(obstacles.first?.what.contains("no IPv4 route") == true)
     }
 
     @Test func `takes neither Docker's network nor a VPN for the private one, and avoids the VPN's range`() throws {

@@ -27,23 +27,6 @@ import Testing
         #expect(selector.next(hosts: ["kestrel"], silent: ["kestrel"], now: .seconds(9000)) == "kestrel")
     }
 
-    @Test func `HTTPS redirects are enabled once all certificates have arrived, or after a quiet minute`() {
-        var names = HTTPSRedirectNames()
-        let want: Set = ["a", "b", "c"]
-        #expect(names.next(have: [], want: want, now: .zero) == [])
-        #expect(names.next(have: ["a"], want: want, now: .seconds(5)) == [])
-        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(50)) == [])
-        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(109)) == [])
-        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(110)) == ["a", "b"])
-        #expect(names.next(have: want, want: want, now: .seconds(111)) == want)
-        #expect(names.next(have: ["a"], want: ["a"], now: .seconds(112)) == ["a"])
-    }
-
-    @Test func `a restarted agent at once redirects the names that have certificates`() {
-        var names = HTTPSRedirectNames()
-        #expect(names.next(have: ["a"], want: ["a", "b"], now: .zero) == ["a"])
-    }
-
     @Test(arguments: [
         ("https://acme-v02.api.letsencrypt.org/directory", "acme-v02.api.letsencrypt.org-directory"),
         ("https://198.18.1.254:14000/dir", "198.18.1.254-14000-dir"),

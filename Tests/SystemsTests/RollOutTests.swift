@@ -5,7 +5,7 @@ import Testing
 
 extension SwarmSample {
     var listing: SwarmListing {
-        SwarmListing(services: list("/services"), tasks: list("/tasks"), nodes: list("/nodes"))
+        SwarmListing(services: list("/services"), tasks: list("/tasks"), nodes: identifiedNodes)
     }
 }
 

@@ -46,8 +46,13 @@ import Testing
             SwarmNode(id: "2", name: "merlin", manager: true, ready: true, isDrained: true),
             SwarmNode(id: "3", name: "osprey", manager: true, ready: false),
         ]
-        #expect(ServiceChange.move(to: host).refusal(among: nodes)?.next == next)
-        #expect(ServiceChange.restart.refusal(among: nodes) == nil)
+        let service = ServiceChange.Service(name: "site_web", replicas: 1)
+        do {
+            let command = try ServiceChange.move(to: host).command(for: service, among: nodes)
+            #expect(next == nil && command?.arguments.contains("1") == true)
+        } catch {
+            #expect(Failure.of(error).next == next)
+        }
     }
 
     @Test func `a global service can be restarted but not paused`() {

@@ -16,7 +16,7 @@ struct StandbyImagesTests {
             "ContainerSpec":{"Image":"\(image)"},"Placement":{"Constraints":["node.hostname==\(host)"]}}}}
             """
         let sample = SwarmSample(services: [service])
-        let nodes: [Docker.Node] = sample.list("/nodes")
+        let nodes: [Docker.Node] = sample.identifiedNodes
         let wanted = StandbyImages.wanted(on: nodes[0], by: sample.list("/services"))
         #expect(wanted.contains(image) == pulls)
     }

@@ -133,24 +133,17 @@ import Testing
             output:
                 #"{"NodeID":"n1","LocalNodeState":"active","ControlAvailable":true,"Cluster":{"ID":"c1","Spec":{"Orchestration":{"TaskHistoryRetentionLimit":2},"Dispatcher":{"HeartbeatPeriod":2000000000}}}}"#
         )
-        let nodes = CommandResult(
-            status: 0,
-            output:
-                #"{"ID":"n1","Hostname":"kestrel","Status":"Ready","Availability":"Active","ManagerStatus":"Leader"}"#
-        )
-        let seen = SwarmObservation.read(info: info, state: nil, nodes: nodes)
+        let seen = SwarmObservation.read(info: info, state: nil)
         #expect(seen.member?.cluster == "c1")
         #expect(seen.member?.heartbeat == 2)
-        #expect(seen.member?.nodes?.first?.leader ?? false)
         let (yes, no) = (CommandResult(status: 0), CommandResult(status: 1))
-        #expect(SwarmObservation.read(info: no, state: no, nodes: nil) == .noEngine(hasState: false))
+        #expect(SwarmObservation.read(info: no, state: no) == .noEngine(hasState: false))
         #expect(
             SwarmObservation.read(
                 info: CommandResult(status: 0, output: #"{"LocalNodeState":""}"#),
-                state: yes,
-                nodes: nil
+                state: yes
             ) == .noEngine(hasState: true)
         )
-        #expect(SwarmObservation.read(info: nil, state: nil, nodes: nil) == .noEngine(hasState: true))
+        #expect(SwarmObservation.read(info: nil, state: nil) == .noEngine(hasState: true))
     }
 }

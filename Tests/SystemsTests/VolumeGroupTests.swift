@@ -10,7 +10,7 @@ import Testing
 
 /// Three hosts, and the services `web` and `worker`, which share the volume `data`.
 private struct GroupWorld {
-    var swarm = SwarmSnapshot(nodes: SwarmSample(nodes: ["a", "b", "c"].map { SwarmSample.node($0) }).list("/nodes"))
+    var swarm = SwarmSnapshot(nodes: SwarmSample(nodes: ["a", "b", "c"].map { SwarmSample.node($0) }).identifiedNodes)
     var hasSharedFiles = true
     var impaired: Set<String> = []
     var held: [String: Set<String>] = [:]

@@ -1,6 +1,8 @@
+package import EngineTypes
 import FoundationEssentials
 
-/// A Swarm in the JSON of Docker's API. Services have their names as IDs, and nodes `id-NAME`.
+/// A Swarm in the JSON of Docker's API. Services have their names as IDs, and nodes `id-NAME`. All nodes have
+/// the same hostname, as rented servers do.
 package struct SwarmSample: Sendable {
     package var services: [String]
     package var tasks: [String]
@@ -21,6 +23,14 @@ package struct SwarmSample: Sendable {
     package func list<Value: Decodable>(_ path: String) -> [Value] {
         (try? JSONDecoder().decode([Value].self, from: Data(answer(path).utf8))) ?? []
     }
+
+    package static func roster(of hosts: [String] = ["a", "b", "c", "kestrel", "merlin", "osprey"]) -> Docker.Roster {
+        Docker.Roster(addresses: Dictionary(uniqueKeysWithValues: hosts.map { ($0, address(of: $0)) }))
+    }
+
+    package var identifiedNodes: [Docker.Node] { Self.roster().identify(list("/nodes")) }
+
+    private static func address(of host: String) -> String { "10.0.0.\(host.utf8.first ?? 0)" }
 
     /// - Parameter replicas: nil for a global one.
     package static func service(
@@ -67,8 +77,9 @@ package struct SwarmSample: Sendable {
         note: String? = nil
     ) -> String {
         """
-        {"ID":"id-\(name)","Description":{"Hostname":"\(name)"},"ManagerStatus":{"Leader":\(isLeader)},
-        "Status":{"State":"\(isDown ? "down" : "ready")"},"Spec":{"Availability":"\(isDrained ? "drain" : "active")",
+        {"ID":"id-\(name)","Description":{"Hostname":"Debian.example"},"ManagerStatus":{"Leader":\(isLeader)},
+        "Status":{"State":"\(isDown ? "down" : "ready")","Addr":"\(address(of: name))"},
+        "Spec":{"Availability":"\(isDrained ? "drain" : "active")",
         "Labels":{\(note.map { #""trivet.reboot":"\#($0)""# } ?? "")}}}
         """
     }

@@ -263,7 +263,7 @@ extension WorkerDrill {
     private func labelManagers(_ change: String) async throws {
         for host in managers {
             // A node changes by itself too, and then Docker refuses once.
-            let update = "docker node update \(change) \(host)"
+            let update = "docker node update \(change) \(TestLab.node(host))"
             try await lab.output(on: "kestrel", "\(update) || { sleep 1; \(update); }")
         }
     }

@@ -62,6 +62,7 @@ struct AddedApplication {
         defer { try? FileManager.default.removeItem(atPath: source) }
         let result = try await lab.run(["add", source, "--route", route, "--yes"] + options)
         try #require(result.succeeded, "\(result.words)")
+        try lab.publish()
         note("added\n\(result.words)")
         return result
     }

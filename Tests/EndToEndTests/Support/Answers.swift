@@ -68,6 +68,7 @@ struct LabHostAnswer: Decodable {
     var power: String
     var outside: String
     var `private`: String
+    var login: String
     var process: Int?
 }
 

@@ -114,6 +114,17 @@ struct TestLab: Sendable {
 }
 
 extension TestLab {
+    /// A shell word for the ID of a host's Swarm node, on a manager. Docker knows nodes only by their hostnames.
+    static func node(_ host: String) -> String { "$(docker node ls -q -f node.label=trivet.host=\(host))" }
+
+    /// Opens the stacks that `trivet add` has closed to strangers.
+    func publish() throws { try edit("trivet.yaml", "published: false", "published: true") }
+
+    /// Lets the containers of a copied estate out of the lab.
+    func removeEgressLimit() throws {
+        try write("trivet.yaml", try read("trivet.yaml").replacing(/\n +egress: .*/, with: ""))
+    }
+
     /// Gives a line `KEY…` another value, one that it never had before: there is something to update.
     ///
     /// - Returns: the value.

@@ -89,6 +89,7 @@ final class FakeEstate: HostAccess {
     /// The hosts that were up when the last connections were opened.
     var reachable: [String] { connected.withLock { $0 } }
     let failures: [Failure] = []
+    var roster: Docker.Roster { SwarmSample.roster(of: hosts) }
     private let hosts: [String]
     private let connected: Mutex<[String]>
     private let state: Mutex<State>
@@ -283,6 +284,7 @@ extension FakeEstate {
             nodes: state.down.union(reachable).sorted().map {
                 SwarmSample.node(
                     $0,
+                    isLeader: $0 == reachable.first { !state.down.contains($0) },
                     isDown: state.down.contains($0),
                     isDrained: state.drained.contains($0),
                     note: state.notes["id-\($0)"]
@@ -297,7 +299,6 @@ extension FakeEstate {
         switch words.prefix(2) {
         case ["info", "--format"]:
             output = [#"{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}"#]
-        case ["node", "ls"]: output = nodes(state)
         case ["node", "update"]:
             let host = String(last.dropFirst(3))
             if words.contains("drain") { state.drained.insert(host) }
@@ -321,16 +322,6 @@ extension FakeEstate {
         default: output = []
         }
         return CommandResult(status: 0, output: output.joined(separator: "\n"))
-    }
-
-    private func nodes(_ state: State) -> [String] {
-        let leader = reachable.first { !state.down.contains($0) }
-        return reachable.map { host in
-            let (isDown, isDrained) = (state.down.contains(host), state.drained.contains(host))
-            return #"{"ID":"id-\#(host)","Hostname":"\#(host)","Status":"\#(isDown ? "Down" : "Ready")","#
-                + #""ManagerStatus":"\#(host == leader ? "Leader" : "Reachable")","#
-                + #""Availability":"\#(isDrained ? "Drain" : "Active")"}"#
-        }
     }
 
     private func status(_ state: State) -> EstateStatus {

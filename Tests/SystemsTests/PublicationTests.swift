@@ -1,0 +1,70 @@
+import Estate
+import Planning
+import Testing
+
+@testable import Systems
+
+@Suite struct `A stack's routes` {
+    private static let route = "blog.example"
+
+    private func step(_ setting: String = "", image: String = "wordpress", hasVolume: Bool = true) throws
+        -> RouteRulesStep
+    {
+        let text = """
+            estate: tern
+            hosts: { box: box }
+            edge: acme
+            stacks: { blog: { compose: blog.yaml, \(setting) routes: { \(Self.route): "web:80" } } }
+            """
+        var design = Fixtures.design(try #require(EstateReader.read(text, file: "trivet.yaml").value))
+        let service = Stack.Service(name: "web", image: image, replicas: 1, configuration: "")
+        let volumes = hasVolume ? [DeployableVolume(name: "blog_data")] : []
+        design.stacks = [Stack(name: "blog", text: "", services: [service], volumes: volumes)]
+        return RouteRulesStep(design)
+    }
+
+    /// Returns the rules after a successful apply.
+    ///
+    /// - Parameter hasData: nil if the stack is deployed already.
+    private func applying(_ step: RouteRulesStep, over stored: StoredRules = StoredRules(), hasData: Bool?)
+        -> StoredRules
+    {
+        var state = RouteRulesStep.State(stored: .success(.init(content: stored)), reachable: [], agents: [:])
+        if step.publication.mayClose("blog") { state.absentStacks["blog"] = hasData }
+        return step.goal(over: stored, state).afterDeployment(over: stored)
+    }
+
+    private func isClosed(_ stored: StoredRules) -> Bool {
+        let options = stored.rules.options(of: Self.route)
+        return options.isUnpublished == true && options.login == []
+    }
+
+    @Test func `of a new third-party application stay closed until the file publishes them`() throws {
+        let first = applying(try step(), hasData: false)
+        #expect(isClosed(first))
+        #expect(isClosed(applying(try step(), over: first, hasData: nil)))
+        let published = applying(try step("published: true,"), over: first, hasData: nil)
+        #expect(!isClosed(published))
+        #expect(!isClosed(applying(try step(), over: published, hasData: nil)))
+    }
+
+    @Test func `stay closed if the stack is removed and added again with its volumes`() throws {
+        let removal = RulesGoal(rules: EdgeRules(), services: [:])
+        let removed = removal.afterDeployment(over: applying(try step(), hasData: false))
+        #expect(isClosed(applying(try step(), over: removed, hasData: true)))
+    }
+
+    @Test func `are open if the stack runs already, has data, stores none, or is the operator's own`() throws {
+        #expect(!isClosed(applying(try step(), hasData: nil)))
+        #expect(!isClosed(applying(try step(), hasData: true)))
+        #expect(!isClosed(applying(try step(hasVolume: false), hasData: false)))
+        #expect(!isClosed(applying(try step(image: "registry.internal:5000/blog"), hasData: false)))
+        #expect(!isClosed(applying(try step("from: root@old.example,"), hasData: false)))
+    }
+
+    @Test func `are closed whenever the file says so, and the deployment waits for that`() throws {
+        let step = try step("published: false,", hasVolume: false)
+        #expect(isClosed(applying(step, hasData: nil)))
+        #expect(step.isNeeded(by: StackSpec(name: "blog", compose: "")))
+    }
+}
