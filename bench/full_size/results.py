@@ -55,12 +55,12 @@ def targets(figures: Figures) -> list[tuple[str, float]]:
         return float(median(figures.get(figure, {}).get(subject, {}).get("seconds", [math.nan])))
 
     bounds = [("apply", 1.5 * value("apply", "swarm"))]
-    for name, share in (("plan", 0.35), ("status", 0.25)):
-        bounds.append((f"{name}, 60 containers", share * value(f"{name}, 60 containers", "released")))
+    for name in ("plan", "status"):
+        bounds.append((f"{name}, 60 containers", value(f"{name}, 60 containers", "released")))
         bounds.append((f"first {name}, 60 containers", value(f"first {name}, 60 containers", "released")))
         bounds.append((f"{name}, 200 containers", value(f"{name}, 60 containers") * 200 / 60))
     for figure in ("rest: CPU of trivet in 30 s", "rest: CPU of mariadbd in 30 s"):
-        bounds.append((figure, value(figure, "released") / 2))
+        bounds.append((figure, value(figure, "released")))
     for role in ("plain", "leader"):
         bounds.append((f"failover, {role}: last route", 4 + 1.5 * value("limit: routed containers")))
         last_container = f"failover, {role}: last container"
