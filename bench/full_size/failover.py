@@ -20,9 +20,8 @@ def others(host: str) -> list[str]:
 
 def choose_victim(lab: Lab, role: str) -> str:
     """Returns the host with this role that needs the fewest tasks moved."""
-    leaders: list[str] = re.findall(
-        r"(\w+) Leader", lab.manager("docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'")
-    )
+    inspect = "docker node inspect --format '{{.ManagerStatus.Leader}}'"
+    leaders = [host for host in HOSTS if "true" in lab.manager(f"{inspect} {lab.node(host)}")]
     servers = [] if lab.subject == "swarm" else re.findall(r"0=(\w+)=up:active", lab.manager("ceph mds stat"))
     say(f"Swarm leader: {' '.join(leaders)}. Active MDS: {' '.join(servers) or 'none'}.")
     fitting = leaders if role == "leader" else [host for host in HOSTS if host not in leaders + servers]

@@ -57,6 +57,15 @@ class Lab(ABC):
     def control(self, verb: str, *words: str) -> None:
         run([TRIVET, "lab", verb, "--name", self.name, *words])
 
+    def up(self, *options: str) -> None:
+        self.control("up", *options)
+        if self.subject != "current":
+            run([str(PROJECT / "bench/helpers/name-hosts"), self.name])
+
+    def node(self, host: str) -> str:
+        """Returns a shell word that names the host's Swarm node on a manager."""
+        return f"$(docker node ls -q -f node.label=trivet.host={host})" if self.subject == "current" else host
+
     def in_estate(self, *words: str) -> list[str]:
         variables = {"TRIVET_ESTATE": self.estate, "TRIVET_BINARY": self.program, "XDG_RUNTIME_DIR": self.directory}
         return ["env", *(f"{name}={value}" for name, value in variables.items()), *words]
@@ -99,11 +108,11 @@ class Lab(ABC):
 
     def set_availability(self, hosts: list[str], availability: str) -> None:
         for host in hosts:
-            retry(partial(self.manager, f"docker node update --availability {availability} {host}"))
+            retry(partial(self.manager, f"docker node update --availability {availability} {self.node(host)}"))
 
     def check_ready(self) -> None:
         template = "{{.Status.State}} {{.ManagerStatus.Reachability}} {{.Spec.Labels}}"
-        nodes = self.manager(f"docker node inspect --format '{template}' {' '.join(HOSTS)}")
+        nodes = self.manager(f"docker node inspect --format '{template}' {' '.join(map(self.node, HOSTS))}")
         if nodes.count("ready reachable") != len(HOSTS) or any(label in nodes for label in FAILOVER_LABELS):
             raise Failure(f"a node is down or marked as lost:\n{nodes}")
         running = sum(len(self.services_on(host)) for host in HOSTS)
@@ -163,7 +172,7 @@ class TrivetLab(Lab):
                 Path(source, f"stacks/{stack.name}.yaml").write_text(stack.compose_for_trivet())
             # The example ends with its stacks. Automatic rebalancing would move tasks during a measurement.
             Path(source, "trivet.yaml").write_text(f"{self.example()}{entries}\nrebalance: off\n")
-            self.control("up", "--estate", f"{source}/trivet.yaml")
+            self.up("--estate", f"{source}/trivet.yaml")
         if needs_package:
             run(["dpkg-deb", "--extract", str(self.package), str(self.directory / "package")])
 
@@ -201,7 +210,7 @@ class SwarmLab(Lab):
     """A Swarm made by hand, with a heartbeat of 2 s. It has host ports instead of an edge, and no volumes."""
 
     def describe(self, size: int) -> None:
-        self.control("up", "--hosts", str(len(HOSTS)))
+        self.up("--hosts", str(len(HOSTS)))
         for stack in map(Stack, range(1, size + 1)):
             (self.directory / f"hosts/{HOSTS[0]}/root/root/{stack.name}.yaml").write_text(stack.compose_for_swarm())
 

@@ -65,15 +65,24 @@ inside_instead() {
 }
 # others HOST…: prints all hosts except the given ones.
 others() { hosts | cut -d' ' -f1 | grep -vxF "$(printf '%s\n' "$@")"; }
+# nodes MANAGER: prints "ID HOST IS-LEADER" for each Swarm node. A node without Trivet's label goes by its hostname.
+nodes() {
+  on "$1" sh -c 'docker node inspect --format "$0" $(docker node ls -q)' \
+    '{{.ID}} {{or (index .Spec.Labels "trivet.host") .Description.Hostname}} {{with .ManagerStatus}}{{.Leader}}{{end}}'
+}
+# node_of HOST MANAGER: prints the ID of the host's Swarm node.
+node_of() { nodes "$2" | awk -v name="$1" '$2 == name { print $1 }'; }
 # leader MANAGER: prints the Swarm leader, as MANAGER reports it.
-leader() { on "$1" docker node ls --format '{{.Hostname}} {{.ManagerStatus}}' | awk '/Leader/ { print $1 }'; }
+leader() { nodes "$1" | awk '$3 == "true" { print $2 }'; }
 # active_server HOST: queries Ceph from HOST and prints the host of the active metadata server, if there is one.
 active_server() { on "$1" ceph mds stat 2> /dev/null | sed -nE 's/.*0=([a-z0-9-]+)=up:active.*/\1/p'; }
-# host_of SERVICE MANAGER: prints the host that runs the service's only task, as MANAGER reports it.
-host_of() {
-  on "$2" docker service ps "$1" --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' \
-    | awk '$2 == "Running" { print $1; exit }'
+# hosts_of SERVICE MANAGER: prints the host of each running task of the service, as MANAGER reports it.
+hosts_of() {
+  on "$2" docker service ps "$1" --no-resolve --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' \
+    | awk 'NR == FNR { host[$1] = $2; next } $2 == "Running" { print host[$1] }' <(nodes "$2") -
 }
+# host_of SERVICE MANAGER: prints the host that runs the service's only task.
+host_of() { hosts_of "$@" | sed -n 1p; }
 # Waits up to 180 s until `trivet status` reports a healthy estate.
 all_well() {
   local deadline=$((SECONDS + 180))
