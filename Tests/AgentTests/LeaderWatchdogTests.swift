@@ -42,7 +42,8 @@ import Testing
             gates.end()
             docker.stop()
         }
-        let nodes = try await Docker.Client.patient(docker.path).nodes().map { node in
+        let listed = try await Docker.Client.patient(docker.path).nodes()
+        let nodes = FenceServicesTests.settings.roster.identify(listed).map { node in
             var status = node.status(FenceServicesTests.settings)
             status.leader = leads && status.name == "h2"
             return status

@@ -39,7 +39,8 @@ import Timeouts
             return asked.add(1, ordering: .relaxed).newValue < 3 ? .silence : .json(Self.nodes)
         }
         defer { stub.stop() }
-        let reader = SwarmReader(docker: Docker.Client(socket: stub.path), settings: WatcherTests.settings)
+        let docker = Docker.Client(socket: stub.path, roster: WatcherTests.settings.roster)
+        let reader = SwarmReader(docker: docker, settings: WatcherTests.settings)
         TestClock.current.expireTimeouts(upTo: reader.resendDelay)
         #expect(try await reader.read(full: false).nodes.map(\.name) == ["kestrel"])
     }
@@ -47,7 +48,7 @@ import Timeouts
     @Test func `the table is computed from what Docker says`() async throws {
         let stub = StubServer { Self.answer($0.target) }
         defer { stub.stop() }
-        let fixture = try WatcherTests.Fixture(Docker.Client(socket: stub.path))
+        let fixture = try WatcherTests.Fixture(Docker.Client(socket: stub.path, roster: WatcherTests.settings.roster))
         defer { JournalTests.remove(fixture.path) }
         await fixture.tableController.refresh()
         let upstream = try #require(await fixture.tableController.current()?.routes.first?.upstreams.first)

@@ -139,7 +139,7 @@ import Testing
         ("environment: ['TZ=\"Europe/Stockholm\"']", "the quotes are part of the value"),
         ("environment: ['CACHE:6379']", "use `CACHE=…`"),
         (
-            "deploy: { placement: { constraints: [node.hostname == old] } }",
+            "deploy: { placement: { constraints: [node.labels.disk == old] } }",
             "no host in the estate file satisfies this constraint"
         ),
         ("deploy: { placement: { constraints: [node.labels.disk==big] } }", "`labels: { disk: big }`"),

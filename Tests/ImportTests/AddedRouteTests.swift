@@ -54,10 +54,10 @@ import Testing
         ),
         ("a: { image: a, expose: [80] }, b: { image: a-exporter, ports: ['9101:9101'], command: 'http://a' }", "a:80"),
     ])
-    func `leads to the pages, with a warning about installers`(services: String, target: String) throws {
+    func `leads to the pages, which are closed to strangers`(services: String, target: String) throws {
         let added = try add(services)
         #expect(added.targets == [target])
-        #expect(added.messages.contains("first visitor"))
+        #expect(added.messages.contains("closed to strangers"))
     }
 
     @Test func `is the operator's choice if several services may serve the pages`() throws {

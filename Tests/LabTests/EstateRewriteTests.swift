@@ -21,7 +21,17 @@ import Testing
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Golden/\(name).txt")
         let text = String(decoding: try Data(contentsOf: file), as: UTF8.self)
         let halves = text.split(separator: "----\n", maxSplits: 1).map(String.init)
-        #expect(try EstateRewrite.rewrite(halves[0], for: Self.lab(["kestrel", "merlin"])) == halves[1])
+        let rewritten = try EstateRewrite.rewrite(halves[0], for: Self.lab(["kestrel", "merlin"]))
+        if ProcessInfo.processInfo.environment["RECORD"] != nil {
+            return try Data("\(halves[0])----\n\(rewritten)".utf8).write(to: file)
+        }
+        #expect(rewritten == halves[1])
+    }
+
+    @Test func `the lab sends no alerts, and its containers stay inside`() throws {
+        let text = "estate: tern\nhosts: { kestrel: box }\nnotify: { dead_man: !secret ping }\n"
+        let copy = try EstateRewrite.rewrite(text, for: Self.lab(["kestrel"]))
+        #expect(copy.contains("\n# notify: ") && copy.contains("\n  egress: [198.18."))
     }
 
     @Test func `the lab keeps the routes and the page of the edge`() throws {

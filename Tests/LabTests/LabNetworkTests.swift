@@ -61,9 +61,9 @@ import Testing
                 "ip -n tl7-merlin link set eth0 up",
                 "ip link add tl7h2-out type veth peer name eth1 netns tl7-merlin",
                 "ip link set tl7h2-out master tl7-out up",
-                "ip -n tl7-merlin addr add 198.18.7.2/24 dev eth1",
+                "ip -n tl7-merlin addr add 198.18.7.2/32 dev eth1",
                 "ip -n tl7-merlin link set eth1 up",
-                "ip -n tl7-merlin route add default via 198.18.7.254",
+                "ip -n tl7-merlin route add default via 198.18.7.254 dev eth1 onlink",
             ]
         )
     }

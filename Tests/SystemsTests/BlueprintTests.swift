@@ -2,8 +2,10 @@ import Estate
 import FoundationEssentials
 import Planning
 import Platform
-import Systems
+
 import Testing
+
+@testable import Systems
 
 /// Each `Golden/NAME.yaml` is an estate; `NAME.expected` is all that hosts get for it. A new case is a new file.
 /// `RECORD=1 swift test` writes what comes out.
@@ -228,6 +230,7 @@ enum BlueprintText {
         case let step as SwarmStep:
             step.goal.members.map { "\($0.host) \($0.address) \($0.manager ? "manager" : "worker")\n" }.joined()
         case let step as DatabaseStep: database(step.goal)
+        case is PrivateNetworkCheck: "tests the paths to new hosts\n"
         case let step as NodeLabels:
             step.hosts.flatMap { host in host.labels.map { "\(host.name) \($0): \($1)\n" }.sorted() }.joined()
         default: "unknown\n"

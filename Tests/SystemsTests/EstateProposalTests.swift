@@ -65,7 +65,7 @@ import Testing
             "skipped \(40 << 30) /dev/sdb is not empty (ext4)", "device \(2 << 30) /dev/sdc",
         ]
         let said = proposal(try [server(1, disks.joined(separator: "\n")), server(2), server(3)]).choices.joined()
-        for words in ["/dev/nvme1n1 (75 GiB), which may be erased", "(ext4)", "sdc (2.0 GiB)", "trivet host wipe"] {
+        for words in ["/dev/nvme1n1 (75 GiB), which may be erased", "(ext4)", "sdc (2 GiB)", "trivet host wipe"] {
             #expect(said.contains(words), "\(said)")
         }
     }

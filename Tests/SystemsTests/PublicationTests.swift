@@ -7,14 +7,19 @@ import Testing
 @Suite struct `A stack's routes` {
     private static let route = "blog.example"
 
-    private func step(_ setting: String = "", image: String = "wordpress", hasVolume: Bool = true) throws
+    private func step(
+        _ setting: String = "",
+        image: String = "wordpress",
+        hasVolume: Bool = true,
+        hasRoute: Bool = true
+    ) throws
         -> RouteRulesStep
     {
         let text = """
             estate: tern
             hosts: { box: box }
             edge: acme
-            stacks: { blog: { compose: blog.yaml, \(setting) routes: { \(Self.route): "web:80" } } }
+            stacks: { blog: { compose: blog.yaml, \(setting) routes: { \(hasRoute ? "\(Self.route): web:80" : "") } } }
             """
         var design = Fixtures.design(try #require(EstateReader.read(text, file: "trivet.yaml").value))
         let service = Stack.Service(name: "web", image: image, replicas: 1, configuration: "")
@@ -30,7 +35,7 @@ import Testing
         -> StoredRules
     {
         var state = RouteRulesStep.State(stored: .success(.init(content: stored)), reachable: [], agents: [:])
-        if step.publication.mayClose("blog") { state.absentStacks["blog"] = hasData }
+        if step.publication.mayClose("blog"), hasData == false { state.newStacks = ["blog"] }
         return step.goal(over: stored, state).afterDeployment(over: stored)
     }
 
@@ -49,9 +54,14 @@ import Testing
     }
 
     @Test func `stay closed if the stack is removed and added again with its volumes`() throws {
-        let removal = RulesGoal(rules: EdgeRules(), services: [:])
-        let removed = removal.afterDeployment(over: applying(try step(), hasData: false))
+        let removal = RouteRulesStep(goal: RulesGoal(rules: EdgeRules(), services: [:]), hostNames: [])
+        let removed = applying(removal, over: applying(try step(), hasData: false), hasData: nil)
+        #expect(removed.rules.routes.isEmpty)
         #expect(isClosed(applying(try step(), over: removed, hasData: true)))
+    }
+
+    @Test func `are closed if they are added after the first deployment`() throws {
+        #expect(isClosed(applying(try step(), over: applying(try step(hasRoute: false), hasData: false), hasData: nil)))
     }
 
     @Test func `are open if the stack runs already, has data, stores none, or is the operator's own`() throws {

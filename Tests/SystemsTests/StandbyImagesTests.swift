@@ -13,7 +13,7 @@ struct StandbyImagesTests {
         let service = """
             {"ID":"web","ServiceStatus":{"RunningTasks":\(running)},"Spec":{"Name":"web",
             "Labels":{"\(Labels.estate)":"e"},"Mode":{"Replicated":{}},"TaskTemplate":{
-            "ContainerSpec":{"Image":"\(image)"},"Placement":{"Constraints":["node.hostname==\(host)"]}}}}
+            "ContainerSpec":{"Image":"\(image)"},"Placement":{"Constraints":["node.id==id-\(host)"]}}}}
             """
         let sample = SwarmSample(services: [service])
         let nodes: [Docker.Node] = sample.identifiedNodes

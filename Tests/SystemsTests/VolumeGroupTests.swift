@@ -130,7 +130,7 @@ private struct GroupWorld {
 
     @Test func `a group that is pinned to a lost host waits for it, and says so`() throws {
         var world = try GroupWorld()
-        world.swarm.services[1].spec.taskTemplate?.placement?.constraints?.append("node.hostname==a")
+        world.swarm.services[1].spec.taskTemplate?.placement?.constraints?.append("node.id==id-a")
         world.swarm.nodes[0].status?.state = .down
         #expect(world.step() == [])
         #expect(world.plan.obstacles == ["no available host meets the placement constraints of web, worker"])
@@ -138,8 +138,8 @@ private struct GroupWorld {
 
     @Test func `a half-deployed change of the constraints moves the group, so that the deployment can go on`() throws {
         var world = try GroupWorld()
-        world.swarm.services[0].spec.taskTemplate?.placement?.constraints?.append("node.hostname==a")
-        world.swarm.services[1].spec.taskTemplate?.placement?.constraints?.append("node.hostname==c")
+        world.swarm.services[0].spec.taskTemplate?.placement?.constraints?.append("node.id==id-a")
+        world.swarm.services[1].spec.taskTemplate?.placement?.constraints?.append("node.id==id-c")
         world.swarm.services[1].updated = "2026-01-01T00:00:00Z"
         #expect(world.step() == ["a -", "c yes"])
     }

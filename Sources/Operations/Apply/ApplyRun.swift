@@ -66,9 +66,11 @@ struct ApplyRun: Workflow {
 
     /// Tells the operator how to open and publish each stack that is closed to strangers.
     private func showOperatorLinks() async {
-        guard intent.estate.isPublic, intent.selection.has(StacksSystem.name), !isStepOfSwap,
-            let links = try? await sessions.reconnecting.ask(ConsoleAPI.operatorLinks, within: 5)
-        else { return }
+        guard intent.estate.isPublic, intent.selection.has(StacksSystem.name), !isStepOfSwap else { return }
+        guard let links = try? await sessions.reconnecting.ask(ConsoleAPI.operatorLinks, within: 10) else {
+            guard intent.estate.stacks.contains(where: { $0.isPublished == false }) else { return }
+            return say("No agent has created the links to the unpublished stacks. Run `trivet apply` again.")
+        }
         for stack in intent.stacks.map(\.name) where links.contains(where: { $0.stack == stack }) {
             say("\n\(stack) is closed to strangers. This link lets your browser in, if you open it within an hour:")
             for link in links where link.stack == stack { say("  \(link.url.visible)") }

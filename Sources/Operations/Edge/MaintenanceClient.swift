@@ -29,7 +29,13 @@ package struct MaintenanceClient: Workflow {
         for route in request.routes {
             say(message == nil ? "\(route) is open to visitors" : "\(route) shows the maintenance page")
         }
-        if message != nil { say("addresses in `network.admin` still reach the application") }
+        guard message != nil else { return }
+        let hasAdmin = try !workspace.draft().network.adminRanges.isEmpty
+        say(
+            hasAdmin
+                ? "addresses in `network.admin` still reach the application"
+                : "to reach the application yourself meanwhile, add your address to `network.admin` and apply"
+        )
     }
 
     /// Accepts absent hosts only if they are a minority. Otherwise the responding host may be the one that is cut off.

@@ -50,7 +50,7 @@ extension RouteOptions {
         if let stripsPath { all["strip"] = "\(stripsPath)" }
         if let allow { all["allow"] = bracketed(allow) }
         if let login {
-            all["login"] = isUnpublished == true ? "only the operator, until it is published" : bracketed(login)
+            all["login"] = isUnpublished == true ? "only for the operator" : bracketed(login)
         }
         if let openPaths { all["open"] = bracketed(openPaths) }
         for (name, value) in headers ?? [:] { all["header \(name)"] = value }

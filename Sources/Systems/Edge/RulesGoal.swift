@@ -8,10 +8,12 @@ struct RulesGoal: Sendable {
     var services: [String: String]
     /// The single stack that is being deployed. Other routes then only gain the guards that they inherit from it.
     var stack: String?
+    var unpublished: Set<String> = []
 
     /// Returns the rules for the time after a successful deployment.
     func afterDeployment(over stored: StoredRules) -> StoredRules {
         var next = stored
+        next.unpublished = unpublished.isEmpty ? nil : unpublished.sorted()
         let routes = Set(stored.rules.routes.keys).union(rules.routes.keys).union(services.keys)
         for route in routes where isSelected(services[route]) || isSelected(stored.services[route]) {
             if let former = stored.services[route], former != services[route] {
@@ -56,6 +58,8 @@ struct RulesGoal: Sendable {
     /// Returns the rules for the time of the deployment. They have the new guards and still have the old ones.
     func beforeDeployment(over stored: StoredRules) -> StoredRules {
         var next = afterDeployment(over: stored)
+        let closed = unpublished.union(stored.unpublished ?? [])
+        next.unpublished = closed.isEmpty ? nil : closed.sorted()
         for (route, former) in stored.services {
             let old = stored.rules.options(of: route)
             guard old.isGuarded, isSelected(former) || isSelected(services[route]) else { continue }

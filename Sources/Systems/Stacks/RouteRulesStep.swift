@@ -10,8 +10,8 @@ package struct RouteRulesStep: ClusterStep {
         var reachable: [String]
         /// The progress of each host whose agent responds and can enforce rules.
         var agents: [String: RulesProgress]
-        /// See ``Publication/absentStacks(asking:of:)``.
-        var absentStacks: [String: Bool] = [:]
+        /// See ``Publication/newStacks(asking:of:)``.
+        var newStacks: Set<String> = []
     }
 
     package struct Action: ClusterAction {
@@ -40,11 +40,11 @@ package struct RouteRulesStep: ClusterStep {
         let manager = SwarmState.manager(among: hosts, seen: seen)
         let isFresh = hosts.failures.isEmpty && seen.values.allSatisfy { $0.onceRunning == .inactive }
         var stored = Result<StoredRules.Revision, Failure>.success(StoredRules.Revision())
-        var absent: [String: Bool] = [:]
+        var new: Set<String> = []
         do {
             guard manager != nil || isFresh else { throw Self.noManager }
             if let manager { stored = .success(try await StoredRules.read(from: hosts.docker(on: manager))) }
-            absent = try await publication.absentStacks(asking: manager, of: hosts)
+            new = try await publication.newStacks(asking: manager, of: hosts)
         } catch {
             let failure = Failure.of(error, while: "reading the routes' rules")
             stored = .failure(manager.map(failure.on) ?? failure)
@@ -54,7 +54,7 @@ package struct RouteRulesStep: ClusterStep {
             manager: manager,
             reachable: hosts.reachable,
             agents: await agents,
-            absentStacks: absent
+            newStacks: new
         )
     }
 
@@ -63,7 +63,7 @@ package struct RouteRulesStep: ClusterStep {
     /// Returns the goal with the routes of unpublished stacks closed.
     func goal(over stored: StoredRules, _ state: State) -> RulesGoal {
         var goal = goal
-        goal.rules = publication.closing(goal.rules, stored: stored, absent: state.absentStacks)
+        publication.close(&goal, over: stored, new: state.newStacks)
         return goal
     }
 
@@ -170,7 +170,11 @@ extension RouteRulesStep.State {
     }
 
     func action(_ id: String, _ summary: String, from old: StoredRules, to new: StoredRules) -> RouteRulesStep.Action {
-        let details = new.rules.changes(from: old.rules)
+        let (before, after) = (Set(old.unpublished ?? []), Set(new.unpublished ?? []))
+        let stacks = before.symmetricDifference(after).sorted().map {
+            "stack \($0): \(after.contains($0) ? "closed to strangers until it has `published: true`" : "published")"
+        }
+        let details = stacks + new.rules.changes(from: old.rules)
         let reloads = new.rules.seenByCaddy != old.rules.seenByCaddy
         let change = Change(.change, summary, details: details, isOfContent: reloads)
         return RouteRulesStep.Action(id: id, change: change, number: highestNumber + 1, content: new)
