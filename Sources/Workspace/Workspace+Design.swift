@@ -23,7 +23,7 @@ extension Workspace {
             secretNames: Set(secrets.keys),
             values: secrets
         )
-        guard checked.faults.isEmpty, let estate = checked.estate.map(located) else {
+        guard checked.faults.isEmpty, let estate = checked.estate.map(located).map(keepingUnpublished) else {
             throw InvalidEstate(faults: checked.faults)
         }
         let authority = try Authority(directory: directory, secrets: secrets)
@@ -80,6 +80,18 @@ extension Workspace {
         return (try? JSONDecoder().decode([String: String].self, from: Data(text.utf8))) ?? [:]
     }
 
+    /// The file in a recovered estate that lists the stacks that were closed to strangers.
+    package static let lastUnpublished = "last-unpublished.txt"
+
+    private func keepingUnpublished(_ estate: Estate) -> Estate {
+        var estate = estate
+        let names = HostFile.text("\(directory)/\(Self.lastUnpublished)")?.splitBytes(atAnyOf: "\n") ?? []
+        for index in estate.stacks.indices where names.contains(estate.stacks[index].name) {
+            estate.stacks[index].isPublished = estate.stacks[index].isPublished ?? false
+        }
+        return estate
+    }
+
     /// Pins recovered services to their last digests, because tags may have moved. It skips services that now specify
     /// another version.
     private func pinningLastImages(_ stacks: [Stack]) -> [Stack] {
@@ -100,8 +112,12 @@ extension Workspace {
         }
     }
 
-    /// Deletes the list of last images after a recovery. Once the stacks run, the hosts know their digests.
-    package func removeLastImages() { try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.lastImages)") }
+    /// Deletes the lists of a recovery. Once the stacks run, the hosts know what these say.
+    package func removeRecoveryLists() {
+        for file in [Self.lastImages, Self.lastUnpublished] {
+            try? FileManager.default.removeItem(atPath: "\(directory)/\(file)")
+        }
+    }
 
     /// Creates the Cloudflare client. Tests set `TRIVET_CLOUDFLARE` to use another API server.
     private func cloudflare(_ spec: CloudflareSpec, _ secrets: [String: Secret]) -> Cloudflare.Client {

@@ -23,6 +23,9 @@ extension EndToEnd.FirstDay {
         let page = try await server.visit(String(link), "--location", "--cookie", "")
         #expect(page.code == 200 && page.body.contains("Install me"), "\(page)")
 
+        let inPipeline = try await lab.trivet("apply", "--yes", environment: ["CI": "true"]).expect(0)
+        inPipeline.says("outside of CI").doesNotSay("key=")
+
         try lab.publish()
         try await lab.trivet("apply", "--yes").expect(0).doesNotSay("closed to strangers")
         #expect(try await server.visit("https://blog.example/").code == 200)

@@ -52,7 +52,7 @@ extension EndToEnd.PlainServers {
         let estate = try await PlainEstate()
         let lab = estate.lab
         for host in ["merlin", "kestrel"] {
-            try await lab.trivet("service", "move", "hello_web", host, "--yes").expect(0)
+            try await lab.trivet("service", "move", "hello_web", host).expect(0)
             #expect(try await lab.places(of: "hello_web") == [host])
         }
         try await lab.trivet("run", "hello_web", "--", "/bin/busybox", "echo", "once").expect(0).says("once")

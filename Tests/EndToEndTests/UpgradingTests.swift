@@ -94,6 +94,10 @@ extension EndToEnd.Upgrading {
 
     /// Files on Ceph, a database with three members, and a page.
     private static func make(_ lab: TestLab, examplesIn project: String) async throws {
+        // The released programs need each hostname to be the host's name in the estate.
+        for host in lab.names {
+            try await lab.on(host, "echo \(host) > /etc/hostname && hostname \(host)").expect(0)
+        }
         let disks = try lab.read("trivet.yaml").replacing(" }\n", with: ", disks: [/dev/vdb] }\n")
         try lab.write("trivet.yaml", "\(disks)\ndatabase: { databases: { notes: { password: !secret notes } } }\n")
         try await lab.trivet("init").expect(0)

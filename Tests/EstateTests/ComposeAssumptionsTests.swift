@@ -59,7 +59,7 @@ import Testing
 
     @Test func `a PostgreSQL 18 with a volume at the directory of earlier versions is an error`() {
         let cases: [String: Int] = [
-            "'postgres:18-alpine'": 1, "postgres": 1, "'pgvector/pgvector:pg18'": 1, "'postgres:17'": 0,
+            "'postgres:18-alpine'": 1, "postgres": 0, "'pgvector/pgvector:pg18'": 1, "'postgres:17'": 0,
             "'postgres:bullseye'": 0, "'postgres:18', environment: [PGDATA=/var/lib/postgresql/data]": 0,
         ]
         for (keys, count) in cases {
@@ -68,5 +68,17 @@ import Testing
             let refusals = faults.filter { $0.problem.contains("refuse to start") }
             #expect(faults.count == count && refusals.count == count, "\(keys)")
         }
+    }
+
+    @Test func `a PostgreSQL whose tag names no version gets a warning for that directory`() {
+        let service = "app: { image: postgres, volumes: ['v:/var/lib/postgresql/data'] }"
+        let result = checked(["compose.yaml": "services:\n  \(service)\nvolumes: { v: {} }"])
+        #expect(result.faults.isEmpty && "\(result.notes)".contains("refuse to start"))
+    }
+
+    @Test(arguments: [("/srv/blog:/data", true), ("v:/data", true), ("v:/data:ro", false)])
+    func `a service keeps files in any mount that it can write to`(mount: String, keepsFiles: Bool) {
+        let text = "services: { app: { image: blog, volumes: ['\(mount)'] } }\nvolumes: { v: { external: true } }"
+        #expect(checked(["compose.yaml": text]).stacks.first?.services.map { $0.keepsFiles == true } == [keepsFiles])
     }
 }

@@ -1,13 +1,13 @@
 import Estate
 import Hosts
 import Planning
-import Systems
 import TestSupport
 import Testing
 import Trust
 import Workspace
 
 @testable import Operations
+@testable import Systems
 
 /// With the real sshd, restic and rclone.
 @Suite(
@@ -111,6 +111,18 @@ struct BackupAccessTests {
                 #expect(remaining?.what.contains("still accepts the old SSH key") == true)
                 #expect(try await bench.keys().awaitsRevocation)
             }
+        }
+    }
+
+    @Test func `a recovery lists the stacks that were closed to strangers`() async throws {
+        try await LocalSFTPServer.with { server in
+            let bench = try await BackupBench(server)
+            try await bench.authorise()
+            try await bench.createRepository()
+            try await bench.saveEstate(rules: StatusCoding.encoder().text(StoredRules(unpublished: ["blog"])))
+            try await bench.change { try await $0.grantNew() }
+            let files = try await RecoverySource(bench.spec, bench.context).estate(bench.line).files
+            #expect(files[Workspace.lastUnpublished] == "blog\n")
         }
     }
 

@@ -37,6 +37,12 @@ struct RouteFollowerTests {
         #expect(problems == ["site.example: site_web on a refuses connections"])
     }
 
+    @Test func `routes that no agent has checked are reported`() async {
+        let hosts = FakeHosts(["a"], agent: { _ in "" })
+        let follower = RouteFollower(asking: "a", of: hosts, time: ExecutionTests.stopwatch())
+        #expect(await follower.problems(at: ["site.example"]) { _ in }.joined().contains("the routes are unchecked"))
+    }
+
     @Test func `there is no wait when all routes respond`() async {
         let (problems, said) = await Self.problems(refusing: 0)
         #expect(problems.isEmpty)

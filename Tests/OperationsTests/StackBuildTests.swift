@@ -63,6 +63,12 @@ import Workspace
         #expect(stack.builds == nil && stack.lacksSourceCode == true)
     }
 
+    @Test func `a recovered stack that was closed to strangers stays closed`() async throws {
+        #expect(try await workspace.intent().estate.stacks.map(\.isPublished) == [nil])
+        try bench.directory.write([Workspace.lastUnpublished: "app\n"])
+        #expect(try await workspace.intent().estate.stacks.map(\.isPublished) == [false])
+    }
+
     @Test func `an inline Dockerfile does not build from the remains of a recovery`() async throws {
         let compose = "services: { web: { build: { dockerfile_inline: FROM scratch } } }"
         try bench.directory.write(["app/compose.yaml": compose])

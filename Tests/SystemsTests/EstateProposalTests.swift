@@ -54,7 +54,7 @@ import Testing
     @Test func `admits SSH with keys from anywhere, and shows how to narrow that`() throws {
         let text = proposal([try server(1)]).text
         #expect(try estate([server(1)]).network.ssh == .anywhere)
-        let narrowed = text.replacing("  ssh: anywhere\n", with: "").replacing(/# (ssh|admin):/) { "\($0.1):" }
+        let narrowed = text.replacing("ssh: anywhere", with: "ssh: admin")
         let network = EstateReader.read(narrowed, file: "trivet.yaml").value?.network
         #expect(network?.ssh == .admin && network?.isAdmin("198.51.100.7") == true)
     }

@@ -34,6 +34,17 @@ import Testing
         #expect(try obstacle(client: client, admin: "") == nil)
     }
 
+    @Test func `an endpoint that the host does not have is refused`() throws {
+        var estate = try estate(admin: "")
+        estate.hosts[0].endpoint = "10.0.0.2"
+        func obstacle(own: String) -> Failure? {
+            let facts = Facts(hostname: "box", interfaces: [.init(name: "eth1", addresses: [own])])
+            return FirewallSystem.obstacle(for: estate.hosts[0], of: estate, facts: facts)
+        }
+        #expect(obstacle(own: "10.0.0.3")?.what == "no network interface has the address 10.0.0.2")
+        #expect(obstacle(own: "10.0.0.2") == nil)
+    }
+
     @Test func `both families reach every port of SSH`() throws {
         let rules = try rules(admin: #"198.51.100.7, "2001:db8:7::/56""#, otherSSHPorts: [2222])
         #expect(rules.contains("tcp dport { 22, 2222 } ip saddr @admin accept"))

@@ -75,6 +75,17 @@ import Testing
         #expect(FirewallSystem.vpnWarnings(about: plan, in: design).count == 1)
     }
 
+    @Test func `only the plan that takes the metadata from running containers warns of it`() throws {
+        let closed = try design(.outgoing)
+        var open = closed
+        open.estate.network.allowsMetadata = true
+        func warnings(from saved: String?) throws -> [String] {
+            FirewallSystem.metadataWarnings(about: Plan(estate: "tern", steps: [try step(closed, from: saved)]))
+        }
+        #expect(try warnings(from: firewall(open).ruleset).count == 1)
+        #expect(try warnings(from: nil).isEmpty)
+    }
+
     @Test func `removing the key is refused while the operator depends on it`() throws {
         let saved = try firewall(design(.unknown, vpn: "[1194/udp]")).ruleset
         #expect(try obstacle(design(.unknown), from: saved) != nil)

@@ -22,7 +22,8 @@ import Testing
             stacks: { blog: { compose: blog.yaml, \(setting) routes: { \(hasRoute ? "\(Self.route): web:80" : "") } } }
             """
         var design = Fixtures.design(try #require(EstateReader.read(text, file: "trivet.yaml").value))
-        let service = Stack.Service(name: "web", image: image, replicas: 1, configuration: "")
+        var service = Stack.Service(name: "web", image: image, replicas: 1, configuration: "")
+        service.keepsFiles = hasVolume
         let volumes = hasVolume ? [DeployableVolume(name: "blog_data")] : []
         design.stacks = [Stack(name: "blog", text: "", services: [service], volumes: volumes)]
         return RouteRulesStep(design)

@@ -16,7 +16,8 @@ struct OperatorAccess: Sendable {
             let key = route.key
             let token = seal.write("operator link \(key.name)", ["\(now + OperatorLink.lifetimeSeconds)"])
             let query = Escape.query([("key", token)] + (key.path.isEmpty ? [] : [("to", key.path + "/")]))
-            return OperatorLink(stack: route.stack, url: "https://\(key.probedName)\(OperatorLink.path)\(query)")
+            let url = "https://\(key.probedName)\(OperatorLink.path)\(query)"
+            return OperatorLink(stack: route.stack, name: key.name, url: url)
         }
     }
 

@@ -21,6 +21,8 @@ extension ServiceConversion {
         var volume: String
         /// The directory of earlier versions, at which a mount keeps the image from starting.
         var formerDirectory: String?
+        /// Whether the tag names the version. A service may still run an earlier one under a tag such as `latest`.
+        var isVersionKnown = false
 
         var isInVolume: Bool { Paths.isWithin(directory, volume) }
 
@@ -32,10 +34,14 @@ extension ServiceConversion {
     func checkImageData() {
         let place: Cursor = cursor.mappingValue("volumes") ?? cursor
         if let target = refusedMount {
-            place.fault(
-                "PostgreSQL 18 and later refuse to start with a mount at `\(target)`",
+            let problem = "PostgreSQL 18 and later refuse to start with a mount at `\(target)`"
+            let remedy =
                 "mount it at `\(Self.postgresHome)`. If it holds the data of an earlier version, name that version in `image`"
-            )
+            if imageData?.isVersionKnown == true {
+                place.fault(problem, remedy)
+            } else {
+                place.warn("\(problem); \(remedy)")
+            }
         }
         for warning in unmountedDataWarnings { place.warn(warning) }
     }
@@ -98,9 +104,8 @@ extension ServiceConversion {
         let directory: String = output["environment"]?["PGDATA"]?.text ?? usual
         guard Paths.isAbsolute(directory) else { return nil }
         var data = ImageData(directory: stack.secrets.shown(directory), volume: volume)
-        // A digest, or the tag of an old distribution, may still hold an earlier version. That must not be an error.
-        let isCertain = !digits.isEmpty || reference.digest == nil && ["latest", "alpine"].contains(version)
-        if major >= 18, isCertain, directory == usual { data.formerDirectory = "\(Self.postgresHome)/data" }
+        data.isVersionKnown = !digits.isEmpty
+        if major >= 18, directory == usual { data.formerDirectory = "\(Self.postgresHome)/data" }
         return data
     }
 }

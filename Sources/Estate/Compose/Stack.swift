@@ -94,6 +94,8 @@ extension Stack {
         package var fixedPorts: [OpenPorts]
         /// Whether the service uses the host's network, in which case its ports are unknown.
         package var hasHostNetwork: Bool
+        /// Whether the service can write to a volume of any kind, or to a directory of its host.
+        package var keepsFiles: Bool?
         package var privileges: [Privilege] = []
         /// The Swarm placement constraints, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []

@@ -152,6 +152,8 @@ struct StackRendering {
         )
         described.tags = stack.spec.updateRule.range(of: service.name, tag: ImageReference(service.image).version)
         described.isJob = service.isJob
+        let keepsFiles = service.mounts.contains { $0["type"]?.text != "tmpfs" && $0["read_only"] == nil }
+        described.keepsFiles = keepsFiles ? true : nil
         described.buildProblem = service.buildProblem
         described.needs = service.needs.map(\.service)
         let healthyNeeds = service.needs.filter(\.mustBeHealthy).map(\.service)

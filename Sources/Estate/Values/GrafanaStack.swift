@@ -15,11 +15,14 @@ extension StackSpec {
             ("ADDRESS", .text("\(network.service):\(edge.port)")), ("IMAGE", .text(image)), ("NAME", .text(hostName)),
             ("PASSWORD", .secret(grafanaSecret)),
         ]
-        return StackSpec(
+        var stack = StackSpec(
             name: grafanaName,
             compose: grafanaFile,
             routes: [Route(hostName: hostName, service: "server", port: 3000)],
             environment: values.map { EnvironmentValue(name: $0, value: $1) }
         )
+        // Grafana starts with the estate's password.
+        stack.isPublished = true
+        return stack
     }
 }

@@ -1,5 +1,6 @@
 import AgentAPI
 import Estate
+import FoundationEssentials
 import Hosts
 import Planning
 import Systems
@@ -12,6 +13,8 @@ package struct OperationContext: Sendable {
     var connections: any Connections
     var programs: any Programs = LocalPrograms()
     var time = Stopwatch()
+    /// Whether the output goes to the log of a CI job, which strangers may be able to read.
+    var isLogged = ProcessInfo.processInfo.environment["CI"]?.isEmpty == false
 
     package init(workspace: Workspace, dialogue: any Dialogue) {
         self.workspace = workspace

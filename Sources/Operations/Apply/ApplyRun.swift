@@ -72,10 +72,19 @@ struct ApplyRun: Workflow {
             return say("No agent has created the links to the unpublished stacks. Run `trivet apply` again.")
         }
         for stack in intent.stacks.map(\.name) where links.contains(where: { $0.stack == stack }) {
-            say("\n\(stack) is closed to strangers. This link lets your browser in, if you open it within an hour:")
-            for link in links where link.stack == stack { say("  \(link.url.visible)") }
+            say("\n\(stack) is closed to strangers. " + invitation(links.filter { $0.stack == stack }))
             say("To publish it, set `published: true` for \(stack) in \(workspace.file), and run `trivet apply`.")
         }
+    }
+
+    private func invitation(_ links: [OperatorLink]) -> String {
+        guard !context.isLogged else { return "For a link that lets you in, run `trivet apply` outside of CI." }
+        let lines: [String] = links.map { link in
+            guard RouteReport.way(of: link.name, in: intent.estate.edge) == .inside else { return link.url }
+            return "\(link.name) has no HTTPS, which a link needs. Reach its service with `trivet forward`."
+        }
+        return "This link lets your browser in, if you open it within an hour:"
+            + lines.map { "\n  \($0.visible)" }.joined()
     }
 
     /// Shows the plan and throws if it cannot be applied in full, for a workflow that applies it later.

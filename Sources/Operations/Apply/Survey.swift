@@ -70,7 +70,7 @@ package struct Survey: Sendable {
         plan.obstacles += rules.failures
         let warnings =
             await networkWarnings(about: plan, in: design, hosts) + differences.warnings
-            + SharedTimeZone(design).warnings
+            + SharedTimeZone(design).warnings + FirewallSystem.metadataWarnings(about: plan)
         let all: [String] =
             warnings + rules.warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
         plan.warnings = all.isEmpty ? nil : all

@@ -58,7 +58,7 @@ package struct EstateChange: Workflow {
         }
         workspace.report(intent.ingressWarnings)
         let needsLastImages = intent.stacks.contains { $0.lacksSourceCode == true }
-        if selection.hasEstate, selection.has(StacksSystem.name), !needsLastImages { workspace.removeLastImages() }
+        if selection.hasEstate, selection.has(StacksSystem.name), !needsLastImages { workspace.removeRecoveryLists() }
     }
 
     /// Provisions the missing cloud servers after a confirmation.

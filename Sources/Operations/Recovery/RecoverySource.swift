@@ -54,7 +54,7 @@ package struct RecoverySource: Sendable {
 
     func estate(in session: RecoverySession) async throws -> RecoveredEstate {
         var results: [CommandResult] = []
-        for file in ["estate.json", "running.json"] {
+        for file in ["estate.json", "running.json", "rules.json"] {
             let words = ["dump", "--no-lock", "--tag", "\(BackupItem(.estate))", "latest", "/estate/\(file)"]
             results.append(try await Shell.run(session.restic(words)))
         }
@@ -72,6 +72,8 @@ package struct RecoverySource: Sendable {
         // The list of running images is optional for a recovery.
         var estate = RecoveredEstate(files, seal: EstateSeal(session.line))
         estate.files[Workspace.lastImages] = results[1].succeeded ? results[1].output : nil
+        let rules = try? JSONDecoder().decode(StoredRules.self, from: Data(results[2].output.utf8))
+        estate.files[Workspace.lastUnpublished] = rules?.unpublished?.map { $0 + "\n" }.joined()
         return estate
     }
 

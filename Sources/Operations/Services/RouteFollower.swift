@@ -19,28 +19,29 @@ package struct RouteFollower: Sendable {
         self.time = time
     }
 
-    /// Returns the problems of these routes and relayed ports. The list is also empty if
-    /// the agent does not respond.
+    /// Returns the problems of these routes and relayed ports, or the reason why they are unchecked.
     package func problems(
         at names: Set<String>,
         relayedPorts: Set<Int> = [],
         stopping: @Sendable () -> Bool = { false },
         report: Reporter
     ) async -> [String] {
-        var broken: [RouteStatus] = []
+        guard !names.isEmpty || !relayedPorts.isEmpty else { return [] }
+        var broken: [RouteStatus]?
         try? await time.poll(within: Self.timeout, every: .milliseconds(500), telling: report) {
-            broken = await look().filter { route in
+            broken = await look()?.filter { route in
                 let isFollowed = route.relayedPort.map { relayedPorts.contains($0) } ?? names.contains(route.host)
                 return isFollowed && route.problem != nil
             }
-            guard let first = broken.first, !stopping() else { return .done(()) }
-            return .waiting("waiting for \(first.host) to respond")
+            guard broken?.isEmpty != true, !stopping() else { return .done(()) }
+            return .waiting("waiting for \(broken?.first?.host ?? "the agent on \(host)") to respond")
         } late: { _ in
         }
-        return broken.map { "\($0.host): \($0.problem ?? "")" }
+        return broken?.map { "\($0.host): \($0.problem ?? "")" }
+            ?? ["the routes are unchecked, because the agent on \(host) does not respond; run `trivet status`"]
     }
 
-    private func look() async -> [RouteStatus] {
-        (try? await hosts.ask(EdgeAPI.routes.query("check", true), of: [host], within: 5)) ?? []
+    private func look() async -> [RouteStatus]? {
+        try? await hosts.ask(EdgeAPI.routes.query("check", true), of: [host], within: 5)
     }
 }

@@ -145,12 +145,10 @@ extension EstateProposal {
 
     private static let sshChoice = "SSH accepts only keys, from any address, with a limit on attempts."
 
-    /// The lines that show how to close SSH to other addresses.
+    /// The lines that name the operator's address, and show how to close SSH to all others.
     private var narrowing: [String] {
-        [
-            "# If your own address never changes, these lines instead close SSH to all others:", "# ssh: admin",
-            "# admin: [\((admin.isEmpty ? ["198.51.100.7"] : admin).joined(separator: ", "))]",
-        ]
+        let hint = "# If your own address never changes, `ssh: admin` closes SSH to all but these:"
+        return [hint, admin.isEmpty ? "# admin: [198.51.100.7]" : "admin: [\(admin.joined(separator: ", "))]"]
     }
 
     private static let edgeChoice = "Let's Encrypt provides the certificates for HTTPS."

@@ -51,12 +51,12 @@ package enum BackupCommands {
     /// Adds the password on standard input as a key of the repository.
     package static let addKey = call("add_key", [sheetUser])
 
-    /// Backs up the estate's directory and a list of each service's image and digest.
+    /// Backs up the estate's directory, a list of each service's image and digest, and the routes' rules.
     package static func saveEstate(_ estate: String) -> Command {
         let entry = "{{json .Spec.Name}}: {{json .Spec.TaskTemplate.ContainerSpec.Image}}"
         let format =
             "{{if and .Spec.TaskTemplate.ContainerSpec (ne .Spec.Name `\(Docker.Anchor.name)`)}}\(entry){{end}}"
-        return call("save_estate", [estate, "\(BackupItem(.estate))", BackupsSystem.estate, format])
+        return call("save_estate", [estate, "\(BackupItem(.estate))", BackupsSystem.estate, format, StoredRules.label])
     }
 
     package static func saveCertificates(estate: String) -> Command {

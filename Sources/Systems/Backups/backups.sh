@@ -61,8 +61,9 @@ add_key() {
 
 # ---- The estate and its certificates
 
-# save_estate ESTATE TAG FILE FORMAT: backs up the estate's directory and each service's image digest, in Docker's
-# FORMAT. If no service exists, as on new hosts before a restore, the previous list of images is kept.
+# save_estate ESTATE TAG FILE FORMAT LABEL: backs up the estate's directory, each service's image digest in Docker's
+# FORMAT, and the routes' rules from the newest config with LABEL. If no service exists, as on new hosts before a
+# restore, the previous images and rules are kept.
 save_estate() {
     umask 077
     trap 'rm -rf /run/trivet/backup' EXIT
@@ -77,6 +78,12 @@ save_estate() {
     else
         "$restic" dump --no-lock --tag "$2" latest /estate/running.json 2> /dev/null || echo '{}'
     fi > estate/running.json || exit 1
+    rules=$(docker config ls --filter "label=$5" --format '{{.Name}}' | sort -V | tail -n 1) || exit 1
+    if [ -z "$services" ]; then
+        "$restic" dump --no-lock --tag "$2" latest /estate/rules.json 2> /dev/null || true
+    elif [ -n "$rules" ]; then
+        docker config inspect --format '{{printf "%s" .Spec.Data}}' "$rules"
+    fi > estate/rules.json || exit 1
     "$restic" backup --json --host "$1" --tag "$2" estate
 }
 

@@ -25,6 +25,8 @@ package enum BaseSystem: System {
             .file(File("/etc/chrony/conf.d/trivet.conf", SealedText(clocks(host, design.estate)))),
             .file(File("/etc/apt/apt.conf.d/60trivet", SealedText(upgrades))),
             .packages(Packages("base", packages, replacing: ["chrony": timeServices])),
+            // Its package starts it only at the next boot.
+            .unit(Unit("dbus.service")),
             .unit(Unit("chrony.service", watches: ["/etc/chrony/conf.d/trivet.conf"])),
             .file(File("/etc/systemd/journald.conf.d/trivet.conf", SealedText(journal))),
             .unit(Unit("systemd-journald.service", watches: ["/etc/systemd/journald.conf.d/trivet.conf"])),

@@ -5,7 +5,8 @@ import Planning
 /// with the member that is asked.
 package struct SharedTimeZone {
     private let design: Design
-    /// The zone of most hosts, or of the first if there is a tie. New hosts count only in a new estate.
+    /// The estate's `timezone` if a host has it, or else the zone of most hosts, or of the first if there is a tie. New
+    /// hosts count only in a new estate.
     private let zone: String?
 
     package init(_ design: Design) {
@@ -14,12 +15,15 @@ package struct SharedTimeZone {
         let members = all.filter { $0.identity != nil }
         let zones = (members.isEmpty ? all : members).compactMap(\.timeZone)
         let most = zones.map { zone in zones.count { $0 == zone } }.max()
-        zone = zones.first { zone in zones.count { $0 == zone } == most }
+        zone =
+            zones.first { $0 == design.estate.timezone } ?? zones.first { zone in zones.count { $0 == zone } == most }
     }
 
     func resources(for host: Host) -> [Resource] {
         guard let zone, let facts = design.facts[host.name], facts.timeZone != zone else { return [] }
-        return [.timeZone(HostTimeZone(zone))]
+        // An unreachable host could change the majority.
+        let isDecided = design.estate.hosts.allSatisfy { design.facts[$0.name] != nil }
+        return isDecided || facts.identity == nil ? [.timeZone(HostTimeZone(zone))] : []
     }
 
     /// Names the running hosts whose zone changes. Programs read it only when they start.

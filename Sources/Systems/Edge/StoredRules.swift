@@ -23,7 +23,7 @@ package struct StoredRules: Sendable, Equatable, Codable {
     /// The last options of the routes that a service has lost, by service and route. A rollback can bring these back.
     var retired: [String: [String: RouteOptions]] = [:]
     /// The sorted names of the stacks that are closed to strangers, or nil if there are none.
-    var unpublished: [String]?
+    package internal(set) var unpublished: [String]?
 
     /// Returns the rules for the routes that the services' labels have, whether or not the estate file has them.
     func effectiveRules(for routes: [RoutingTable.Route]) -> EdgeRules {

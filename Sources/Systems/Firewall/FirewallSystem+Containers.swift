@@ -1,4 +1,6 @@
+import Escaping
 import Estate
+package import Planning
 
 /// The rules for connections that containers and builds open to other machines.
 extension FirewallSystem {
@@ -15,6 +17,16 @@ extension FirewallSystem {
     static func metadataRules(_ network: Network) -> String {
         guard !network.allowsMetadata else { return "" }
         return metadata.map { "\t\t\($0) \(nameLookups) accept\n\t\t\($0) reject\n" }.joined()
+    }
+
+    /// Warns if running containers are about to lose the metadata, from which some take their cloud credentials.
+    package static func metadataWarnings(about plan: Plan) -> [String] {
+        let changes = plan.steps.filter { $0.resource.kind == Firewall.kind && $0.change.action == .change }
+        let lines = changes.flatMap(\.change.diff).filter { $0.text.containsBytes(metadata[0]) }
+        guard lines.contains(where: { $0.mark == .new }) else { return [] }
+        return [
+            "Containers lose access to the provider's metadata. If one needs the server's cloud role, set `network.metadata: true`."
+        ]
     }
 
     /// Keeps containers from SSH and WireGuard at the other hosts' outer addresses, where they would pass for their

@@ -86,12 +86,15 @@ package enum FirewallSystem: System {
         estate.network.isMesh ? Mesh.device : facts?.interface(with: host.address)
     }
 
-    /// Renders the rule that opens WireGuard's port to the hosts of the mesh.
+    /// Renders the rule that opens WireGuard's port to the hosts of the mesh. Public addresses stay beside private
+    /// endpoints, so that the mesh holds while its hosts switch to those one by one.
     private static func meshRule(_ estate: Estate) -> String {
-        guard estate.network.isMesh, estate.hosts.count > 1, let endpoints = estate.meshEndpoints?.values.sorted()
+        guard estate.network.isMesh, estate.hosts.count > 1, let endpoints = estate.meshEndpoints?.values
         else { return "" }
+        let outer: [String] = estate.hosts.contains { $0.endpoint != nil } ? estate.publicAddresses : []
+        let sources = Set(endpoints + outer).sorted().joined(separator: ", ")
         let family = endpoints.contains(where: IPv6Range.isAddress) ? "ip6" : "ip"
-        return "\t\t\(family) saddr { \(endpoints.joined(separator: ", ")) } udp dport \(Mesh.port) accept\n"
+        return "\t\t\(family) saddr { \(sources) } udp dport \(Mesh.port) accept\n"
     }
 
     private static func publicPortRule(_ estate: Estate) -> String {
@@ -197,6 +200,14 @@ package enum FirewallSystem: System {
                 "no network interface has the address \(host.address)",
                 host: host.name,
                 next: "fix hosts.\(host.name).address, or give the host that address on the private network"
+            )
+        }
+        if let endpoint = host.endpoint, facts.interface(with: endpoint) == nil {
+            return Failure(
+                .invalid,
+                "no network interface has the address \(endpoint)",
+                host: host.name,
+                next: "fix hosts.\(host.name).endpoint, or attach the host to the provider's private network"
             )
         }
         if let failure = bridge(host, facts) { return failure }

@@ -78,10 +78,13 @@ package struct OperatorLink: Sendable, Equatable, Codable {
     package static let lifetimeSeconds = 3600
 
     package var stack: String
+    /// The route's host name, which may be a wildcard.
+    package var name: String
     package var url: String
 
-    package init(stack: String, url: String) {
+    package init(stack: String, name: String, url: String) {
         self.stack = stack
+        self.name = name
         self.url = url
     }
 }

@@ -22,7 +22,7 @@ END
 
 # relay_registry NAME:PORT: serves the registry on the namespace's loopback address, which RUN commands cannot reach.
 relay_registry() {
-    echo "127.0.0.1 localhost ${1%:*}" > $builder_run/hosts
+    { echo "127.0.0.1 localhost ${1%:*}"; grep -vE "^(127\\.|::1)|[[:space:]]${1%:*}([[:space:]]|\$)" /etc/hosts; } > $builder_run/hosts
     setpriv --pdeathsig TERM nsenter --net=/run/netns/$builder \
         systemd-socket-activate --listen "127.0.0.1:${1##*:}" \
         nsenter --net=/proc/1/ns/net /lib/systemd/systemd-socket-proxyd "$1" >> $builder_run/log 2>&1 3<&- &

@@ -25,7 +25,7 @@ struct Publication: Sendable {
             guard spec.isPublished == nil, spec.from == nil, !isGuarded,
                 let stack = design.stacks.first(where: { $0.name == spec.name }), stack.isRecovered != true,
                 stack.services.contains(where: { !estate.owns(image: $0.image) }),
-                !stack.volumes.isEmpty || !stack.databases(in: estate).isEmpty
+                stack.services.contains(where: { $0.keepsFiles == true }) || !stack.databases(in: estate).isEmpty
             else { continue }
             candidates[spec.name] = stack.volumes.filter { $0.seed == nil }.map(\.name)
         }

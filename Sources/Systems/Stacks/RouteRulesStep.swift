@@ -172,7 +172,7 @@ extension RouteRulesStep.State {
     func action(_ id: String, _ summary: String, from old: StoredRules, to new: StoredRules) -> RouteRulesStep.Action {
         let (before, after) = (Set(old.unpublished ?? []), Set(new.unpublished ?? []))
         let stacks = before.symmetricDifference(after).sorted().map {
-            "stack \($0): \(after.contains($0) ? "closed to strangers until it has `published: true`" : "published")"
+            "stack \($0): \(after.contains($0) ? "its public routes are closed until it has `published: true`" : "published")"
         }
         let details = stacks + new.rules.changes(from: old.rules)
         let reloads = new.rules.seenByCaddy != old.rules.seenByCaddy

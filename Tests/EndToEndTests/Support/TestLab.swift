@@ -63,7 +63,7 @@ struct TestLab: Sendable {
         [
             "TRIVET_ESTATE": "/var/lib/trivet/lab/\(name)/estate/trivet.yaml",
             "TRIVET_KEY": "/var/lib/trivet/lab/\(name)/age.key", "TRIVET_BINARY": UnderTest.binary,
-            "USER": "ada", "SUDO_USER": "ada", "NO_COLOR": "1",
+            "USER": "ada", "SUDO_USER": "ada", "NO_COLOR": "1", "CI": "",
         ]
     }
 

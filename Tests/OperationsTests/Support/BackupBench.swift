@@ -60,13 +60,13 @@ struct BackupBench: Sendable {
     }
 
     /// Backs up the estate's directory as a host would.
-    func saveEstate() async throws {
+    func saveEstate(rules: String = "") async throws {
         var files: [String: String] = [:]
         for name in ["trivet.yaml", "secrets.yaml.age", "authority.pem"] {
             files[name] = workbench.directory.text(name)
         }
         let json = String(decoding: try JSONEncoder().encode(files), as: UTF8.self)
-        let copy = try ScratchDirectory(["estate/estate.json": json])
+        let copy = try ScratchDirectory(["estate/estate.json": json, "estate/rules.json": rules])
         let password = try await keys().current.password
         let script = #"cd "$0" && restic --no-cache backup --tag estate estate"#
         let environment = ["RESTIC_REPOSITORY": repository, "RESTIC_PASSWORD": password.reveal()]
