@@ -23,10 +23,11 @@ struct RoutePortsTests {
         let table = RoutingTable(routes: [
             .init(host: "git.example", stack: "git", service: "git_web", upstreams: upstreams)
         ])
-        return await RoutePorts(table).closed(
-            of: [try JSONDecoder().decode(Docker.Service.self, from: Data(service.utf8))],
-            tasks: [try JSONDecoder().decode(Docker.Task.self, from: Data(task.utf8))]
-        )
+        return await RoutePorts(table, check: UpstreamCheck(deadline: .milliseconds(1500), bridgeAddress: { nil }))
+            .closed(
+                of: [try JSONDecoder().decode(Docker.Service.self, from: Data(service.utf8))],
+                tasks: [try JSONDecoder().decode(Docker.Task.self, from: Data(task.utf8))]
+            )
     }
 
     @Test func `a route is closed until the running task itself listens`() async throws {

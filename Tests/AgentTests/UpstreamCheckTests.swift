@@ -8,7 +8,7 @@ import Testing
 @testable import Agent
 
 @Suite(.testClock) struct UpstreamCheckTests {
-    private let check = UpstreamCheck(deadline: TimeAmount(PatientTime.limit))
+    private let check = UpstreamCheck(deadline: TimeAmount(PatientTime.limit), bridgeAddress: { nil })
 
     @Test func `a route reports a task only if it refuses connections`() async throws {
         let group = MultiThreadedEventLoopGroup.singleton

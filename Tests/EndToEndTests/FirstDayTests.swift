@@ -9,6 +9,10 @@ extension EndToEnd.FirstDay {
         let server = FirstServer(lab: try await Labs.up(FirstServer.name, "--hosts", "1", "--plain", "--rented"))
         let lab = server.lab
         try HostFile.remove("\(lab.directory)/trivet.yaml")
+        try await lab.output(
+            on: "kestrel",
+            "mkdir -p /etc/sysctl.d; echo net.ipv4.ip_forward=0 > /etc/sysctl.d/99-provider.conf"
+        )
         try await lab.trivet("init", "--yes", "--name", "first", lab.hosts[0].login).expect(0)
         let authority = "ca: https://\(lab.internet):14000/dir, root: lab-authority.pem"
         try lab.edit("trivet.yaml", "edge: acme\n", "edge: { acme: { \(authority) } }\n")
@@ -16,6 +20,12 @@ extension EndToEnd.FirstDay {
         try await lab.trivet("add", try await server.writeApplication(), "--route", "blog.example=web:80").expect(0)
         let applied = try await lab.trivet("apply", "--yes", timeout: 900).expect(0)
         applied.says("Done.", "blog is closed to strangers", "published: true")
+        #expect(
+            try await lab.output(on: "kestrel", "sysctl --system > /dev/null 2>&1; sysctl -n net.ipv4.ip_forward")
+                == "1"
+        )
+        // Scheduled upgrades need this before the first reboot.
+        try await lab.on("kestrel", "systemd-run --wait true").expect(0)
 
         let link = try #require(applied.words.firstMatch(of: /https:\S+key=\S+/)).output
         #expect(try await server.visit("https://blog.example/").code == 403)
@@ -75,6 +85,14 @@ extension EndToEnd.FirstDay {
             try HostFile.write("\(directory)/Dockerfile", Array("FROM scratch\nADD \(address) /loot\n".utf8))
             try await lab.trivet("image", "build", directory).expect(1).says("dial tcp")
         }
+    }
+
+    @Test func `an application that listens on another port is not reported as done`() async throws {
+        let lab = try await Labs.lab(FirstServer.name)
+        try lab.edit("trivet.yaml", "web:80", "web:81")
+        try await lab.trivet("apply", "--yes").says("refuses connections").doesNotSay("Done.")
+        try lab.edit("trivet.yaml", "web:81", "web:80")
+        try await lab.trivet("apply", "--yes").expect(0).says("Done.")
     }
 
     @Test func `a certificate follows a DNS record that is created by hand within seconds`() async throws {

@@ -5,9 +5,12 @@ import Systems
 /// Finds out whether services without a health check have begun to listen on their routes' ports.
 struct RoutePorts: Sendable {
     let table: RoutingTable
-    private let check = UpstreamCheck(deadline: .milliseconds(1500))
+    private let check: UpstreamCheck
 
-    init(_ table: RoutingTable?) { self.table = table ?? RoutingTable() }
+    init(_ table: RoutingTable?, check: UpstreamCheck = UpstreamCheck(deadline: .milliseconds(1500))) {
+        self.table = table ?? RoutingTable()
+        self.check = check
+    }
 
     /// Returns the routes on which the running tasks of these services do not accept connections yet.
     func closed(of services: [Docker.Service], tasks: [Docker.Task]) async -> [String] {
@@ -26,7 +29,7 @@ struct RoutePorts: Sendable {
         var results: [UpstreamCheck.ProbeResult] = []
         // The table may still list the tasks of the other image.
         for upstream in upstreams where tasks.contains(upstream.task) {
-            results.append(await check.probe(upstream.address, upstream.port))
+            results.append(await check.probe(upstream))
         }
         return results.contains(.connection) && !results.contains(.refusal)
     }

@@ -13,6 +13,11 @@ struct UpstreamCheck: Sendable {
     var deadline = TimeAmount.milliseconds(500)
     /// The grace period for a new task to start listening, in seconds.
     var graceSeconds = 15
+    /// Returns the host's address on the bridge of the Swarm's tasks.
+    var bridgeAddress: @Sendable () -> String? = {
+        let devices = (try? System.enumerateDevices()) ?? []
+        return devices.first { $0.name == "docker_gwbridge" && $0.address?.protocol == .inet }?.address?.ipAddress
+    }
 
     /// Returns the status of each route, with a problem if one of its upstreams refuses connections.
     func statuses(of table: RoutingTable) async -> [RouteStatus] {
@@ -60,7 +65,7 @@ struct UpstreamCheck: Sendable {
     private func refusing(_ upstreams: [RoutingTable.Upstream]) async -> [RoutingTable.Upstream] {
         await withTaskGroup(of: RoutingTable.Upstream?.self) { group in
             for upstream in upstreams {
-                group.addTask { await refuses(upstream.address, upstream.port) ? upstream : nil }
+                group.addTask { await probe(upstream) == .refusal ? upstream : nil }
             }
             return await group.reduce(into: []) { all, upstream in
                 if let upstream { all.append(upstream) }
@@ -68,9 +73,13 @@ struct UpstreamCheck: Sendable {
         }
     }
 
-    func refuses(_ address: String, _ port: Int) async -> Bool { await probe(address, port) == .refusal }
-
     enum ProbeResult { case connection, refusal, silence }
+
+    /// A single host has the loopback address, at which Docker's proxy accepts connections in place of the task.
+    func probe(_ upstream: RoutingTable.Upstream) async -> ProbeResult {
+        let address = upstream.address == "127.0.0.1" ? bridgeAddress() : nil
+        return await probe(address ?? upstream.address, upstream.port)
+    }
 
     func probe(_ address: String, _ port: Int) async -> ProbeResult {
         do {

@@ -23,7 +23,8 @@ package struct Sysctl: ResourceValue {
     }
 
     package var isRetirable: Bool { true }
-    package var path: String { "/etc/sysctl.d/60-trivet-\(name).conf" }
+    /// The file sorts after those of a provider's image, some of which turn forwarding off.
+    package var path: String { "/etc/sysctl.d/zz-trivet-\(name).conf" }
     package var text: String {
         settings.sorted { $0.key < $1.key }.map { "\($0.key) = \($0.value)\n" }.joined()
     }
