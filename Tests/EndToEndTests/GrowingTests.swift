@@ -12,9 +12,7 @@ extension EndToEnd.Growing {
         try await lab.trivet("init").expect(0)
         try Self.write(lab, hosts: 3)
         try await lab.trivet("apply", "--yes", timeout: 500).expect(0)
-        try await lab.on(first, "dd if=/dev/urandom of=\(Self.file) bs=4M count=15 iflag=fullblock conv=fsync").expect(
-            0
-        )
+        try await lab.output(on: first, "dd if=/dev/urandom of=\(Self.file) bs=4M count=15 iflag=fullblock conv=fsync")
         let sum = try await lab.on(first, "sha256sum \(Self.file)").expect(0).output
 
         try Self.write(lab, hosts: 4)

@@ -49,7 +49,9 @@ extension Firewall: HostResource {
 
     /// Removes the elements of dynamic sets from a listing. They change with every connection, and are no drift.
     static func withoutCountedAddresses(_ listing: String) -> String {
-        listing.replacing(/(flags dynamic[^{}]*?)\n\t+elements = \{[^}]*\}/) { $0.1 }
+        let counted = listing.matches(of: /flags dynamic[^{}]*?(\n\t+elements = \{[^}]*\})/).map(\.1)
+        let starts: [String.Index] = [listing.startIndex] + counted.map(\.endIndex)
+        return zip(starts, counted.map(\.startIndex) + [listing.endIndex]).map { listing[$0..<$1] }.joined()
     }
 
     private var unitText: String {

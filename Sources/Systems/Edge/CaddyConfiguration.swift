@@ -46,22 +46,25 @@ package enum CaddyConfiguration {
             let routes = oldServerGuards(wayIn, moved) + ownPaths + Self.served(moved, resolverPort, wayIn)
             servers["moving"] = server(at: OldServerLinks.listener, moved, routes)
         }
-        // Exclude the proxy's logs, which would get a line for every retry of a route without tasks.
-        let excluded = ["http.handlers.reverse_proxy", "http.log.error", "http.log.access"]
-        let logs = [
-            "default": Logging.Log(exclude: excluded, level: "WARN"),
-            "requests": requestLog(file: RequestLog.caddyFile),
-        ]
         let document = Document(
             admin: Admin(listen: "unix/\(adminSocket)"),
             apps: Apps(
                 http: HTTP(gracePeriod: "30s", servers: servers),
                 tls: wayIn.isSecure ? TLS(wayIn, certificates) : nil
             ),
-            logging: Logging(logs: logs),
+            logging: logging,
             storage: wayIn.acme == nil ? nil : Storage(root: EdgeSystem.certificateStore)
         )
         return String(decoding: try encoder.encode(document), as: UTF8.self) + "\n"
+    }
+
+    /// Excludes the proxy's logs, which would get a line for every retry of a route without tasks.
+    private static var logging: Logging {
+        let excluded = ["http.handlers.reverse_proxy", "http.log.error", "http.log.access"]
+        return Logging(logs: [
+            "default": Logging.Log(exclude: excluded, level: "WARN"),
+            "requests": requestLog(file: RequestLog.caddyFile),
+        ])
     }
 
     private static func secure(

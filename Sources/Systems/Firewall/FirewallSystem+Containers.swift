@@ -12,9 +12,23 @@ extension FirewallSystem {
     ]
     private static let nameLookups = "meta l4proto { 6, 17 } th dport 53"
 
+    /// - Parameter ports: the ports that containers may reach on any host.
+    static func containersChain(_ estate: Estate, ports: String, sshPorts: [Int]) -> String {
+        """
+        \tchain containers {
+        \t\tct status dnat drop
+        \(metadataRules(estate.network))\
+        \t\tip daddr @hosts tcp dport != \(ports) drop
+        \t\tip daddr @hosts meta l4proto != tcp drop
+        \(outerAddressRules(estate, sshPorts: sshPorts) + egressRules(estate.network))\
+        \t\taccept
+        \t}
+        """
+    }
+
     /// Several providers have their DNS resolver at the same address. A rejection lets a library that looks for
     /// credentials there continue at once.
-    static func metadataRules(_ network: Network) -> String {
+    private static func metadataRules(_ network: Network) -> String {
         guard !network.allowsMetadata else { return "" }
         return metadata.map { "\t\t\($0) \(nameLookups) accept\n\t\t\($0) reject\n" }.joined()
     }
@@ -31,7 +45,7 @@ extension FirewallSystem {
 
     /// Keeps containers from SSH and WireGuard at the other hosts' outer addresses, where they would pass for their
     /// own host.
-    static func outerAddressRules(_ estate: Estate, sshPorts: [Int]) -> String {
+    private static func outerAddressRules(_ estate: Estate, sshPorts: [Int]) -> String {
         let addresses = Set(estate.publicAddresses + estate.hosts.compactMap(\.endpoint)).sorted()
         guard estate.hosts.count > 1, !addresses.isEmpty else { return "" }
         let hosts = "\t\tip daddr { \(addresses.joined(separator: ", ")) }"
@@ -39,7 +53,7 @@ extension FirewallSystem {
     }
 
     /// Renders `network.egress`. It applies to the bridge of the Swarm's tasks, so builds keep their access.
-    static func egressRules(_ network: Network) -> String {
+    private static func egressRules(_ network: Network) -> String {
         guard let ranges = network.egress else { return "" }
         let allowed = [nameLookups, "ip daddr @hosts"] + ranges.map { "ip daddr \($0)" }
         return allowed.map { "\t\t\($0) accept\n" }.joined() + "\t\tiifname \"docker_gwbridge\" reject\n"

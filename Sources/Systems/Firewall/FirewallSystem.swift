@@ -63,14 +63,7 @@ package enum FirewallSystem: System {
             \(openPortRules(estate) { "meta l4proto \($0.transport) ct status dnat ct original proto-dst \($0.numbers)" })\
             \t}
 
-            \tchain containers {
-            \t\tct status dnat drop
-            \(metadataRules(estate.network))\
-            \t\tip daddr @hosts tcp dport != \(ports) drop
-            \t\tip daddr @hosts meta l4proto != tcp drop
-            \(outerAddressRules(estate, sshPorts: sshPorts) + egressRules(estate.network))\
-            \t\taccept
-            \t}
+            \(containersChain(estate, ports: ports, sshPorts: sshPorts))
             \(connector(estate, sshPorts: sshPorts))\
             }
 
