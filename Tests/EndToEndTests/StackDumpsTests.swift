@@ -77,7 +77,7 @@ extension EndToEnd.Backups {
         #expect(try await folioQuery("SELECT t FROM page;", in: service, lab) == ["saved"])
         let words: [Substring] = result.words.split(separator: " ")
         let kept = String(words.last { $0.hasPrefix("dump/\(service)@") } ?? "")
-        try await lab.trivet("backup", "dump", kept, "--at", "2099-01-01").expect(0).says("spoiled")
+        try await lab.trivet("backup", "dump", kept, "--at", "0s").expect(0).says("spoiled")
     }
 
     /// Retries until the server accepts TCP connections, which it does not while it initialises.

@@ -22,7 +22,7 @@ struct BackupDumpCommand: AsyncParsableCommand {
     var at: String?
 
     func run() async throws {
-        let time = try at.map { try RestoreCommand.time($0) }
+        let time = try at.map { try TimeArgument().moment($0) }
         let command = try await BackupClient(estate.context()).downloadCommand(for: what, at: time)
         try ProcessReplacement.become(command)
     }

@@ -1,6 +1,4 @@
 import ArgumentParser
-import Estate
-import FoundationEssentials
 import Operations
 import Planning
 
@@ -63,29 +61,9 @@ struct RestoreCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        let moment = try at.map { BackupRestoring.Moment(text: $0, time: try TimeArgument().moment($0)) }
         let context = try estate.context(assumeYes: yes)
         if undo, let what { return try await StackRestoreUndo(context, stack: what).run() }
-        let moment = try at.map { BackupRestoring.Moment(text: $0, time: try Self.time($0)) }
         try await BackupRestoring(context, what: what, moment: moment, name: name, table: table, replace: replace).run()
-    }
-
-    /// Parses the value of `--at`. A date without a time means the last second of that day.
-    static func time(_ text: String) throws -> Date {
-        // A Unix timestamp, as printed by `date +%s`.
-        if text.hasPrefix("@"), let seconds = Double(text.dropFirst()) { return Date(timeIntervalSince1970: seconds) }
-        // An ISO 8601 time, as printed by `trivet backup list`.
-        if let time = try? Date(text, strategy: .iso8601) { return time }
-        if let ago = Periods.seconds(text) { return Date().addingTimeInterval(-Double(ago)) }
-        let numbers = text.split { !$0.isNumber }.compactMap { Int32($0) }
-        guard [3, 5, 6].contains(numbers.count), numbers[0] > 1900,
-            let time = LocalTime.date(numbers.count == 3 ? numbers + [23, 59, 59] : numbers)
-        else {
-            throw Failure(
-                .invalid,
-                "`\(text)` is not a valid time",
-                next: "use --at 2026-12-16, --at \"2026-12-16 14:00\" or --at 3d"
-            )
-        }
-        return time
     }
 }

@@ -65,7 +65,7 @@ struct LogsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let range = try TimeArgument.range(tail: tail, since: since, until: until)
+        let range = try TimeArgument().range(tail: tail, since: since, until: until)
         let printer = LogPrinter(format: format, hasTimes: timestamps)
         if let grep {
             var search = LogSearch(pattern: grep)

@@ -47,7 +47,7 @@ struct RequestsCommand: AsyncParsableCommand {
 
     func run() async throws {
         let now = Date()
-        let range = try TimeArgument.range(tail: nil, since: since, until: until, now: now)
+        let range = try TimeArgument(now: now).range(tail: nil, since: since, until: until)
         let end: LogTime = min(range.until ?? LogTime(now), LogTime(now))
         let start: LogTime = range.since ?? end.moved(by: -3600)
         var query = RequestQuery()

@@ -13,7 +13,7 @@ package enum LocalTime {
     }
 
     /// Formats a date as `2026-12-20 14:03:27 CET`, for a plan in which a wrong time zone would cost data.
-    static func zonedText(_ date: Date) -> String {
+    package static func zonedText(_ date: Date) -> String {
         var seconds = time_t(date.timeIntervalSince1970)
         var parts = unsafe tm()
         _ = unsafe localtime_r(&seconds, &parts)
@@ -29,20 +29,11 @@ package enum LocalTime {
 
     private static func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
-    /// Builds a date from its components, in the local time zone.
-    ///
-    /// - Parameter numbers: year, month, day, hour, minute and optionally second.
-    package static func date(_ numbers: [Int32]) -> Date? {
-        guard numbers.count >= 5 else { return nil }
+    /// Returns the seconds by which the local time is ahead of UTC at a Unix time.
+    package static func offset(at unixTime: Int) -> Int {
+        var seconds = time_t(unixTime)
         var parts = unsafe tm()
-        unsafe parts.tm_year = numbers[0] - 1900
-        unsafe parts.tm_mon = numbers[1] - 1
-        unsafe parts.tm_mday = numbers[2]
-        unsafe parts.tm_hour = numbers[3]
-        unsafe parts.tm_min = numbers[4]
-        unsafe parts.tm_sec = numbers.count > 5 ? numbers[5] : 0
-        unsafe parts.tm_isdst = -1
-        let seconds = unsafe mktime(&parts)
-        return seconds == -1 ? nil : Date(timeIntervalSince1970: Double(seconds))
+        _ = unsafe localtime_r(&seconds, &parts)
+        return unsafe parts.tm_gmtoff
     }
 }

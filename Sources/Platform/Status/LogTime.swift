@@ -12,27 +12,14 @@ package struct LogTime: Sendable, Hashable, Comparable {
         nanoseconds = Int(max(0, min(date.timeIntervalSince1970, 9e9))) * Self.second
     }
 
-    /// Parses a timestamp such as `2026-12-22T14:30:00.25Z`. The time, seconds and fraction are optional. Years range
-    /// from 1970 to 2261.
-    ///
-    /// - Parameter endsDay: whether a date without a time means the end of that day.
-    /// - Parameter local: converts a time without a zone, counted in seconds as if it were UTC, to Unix time.
-    package init?(_ text: some StringProtocol, endsDay: Bool = false, local: (Int) -> Int? = { _ in nil }) {
+    /// Parses a timestamp such as `2026-12-22T14:30:00.25Z`. The seconds and fraction are optional. Years range from
+    /// 1970 to 2261.
+    package init?(_ text: some StringProtocol) {
         var scanner = Scanner(text)
-        guard let day = scanner.day() else { return nil }
-        guard !scanner.isAtEnd else {
-            guard let start = local(day * 86_400) else { return nil }
-            let rest = endsDay ? 86_400 * Self.second - 1 : 0
-            nanoseconds = max(0, start * Self.second + rest)
-            return
-        }
-        guard scanner.take("T") || scanner.take("t") || scanner.take(" "), let time = scanner.time() else { return nil }
-        let wall = day * 86_400 + time
-        let fraction = scanner.fraction()
-        guard let fraction, let seconds = scanner.isAtEnd ? local(wall) : scanner.zone().map({ wall - $0 }),
-            scanner.isAtEnd
+        guard let day = scanner.day(), scanner.take("T") || scanner.take("t") || scanner.take(" "),
+            let time = scanner.time(), let fraction = scanner.fraction(), let zone = scanner.zone(), scanner.isAtEnd
         else { return nil }
-        nanoseconds = max(0, seconds * Self.second + fraction)
+        nanoseconds = max(0, (day * 86_400 + time - zone) * Self.second + fraction)
     }
 
     /// Parses a time from a request to an agent: Unix time, a duration before now such as `10m`, or a zoned timestamp.
@@ -54,15 +41,20 @@ package struct LogTime: Sendable, Hashable, Comparable {
         LogTime(nanoseconds: max(0, nanoseconds + seconds * Self.second))
     }
 
+    /// The whole seconds since the Unix epoch.
+    package var unixTime: Int { nanoseconds / Self.second }
+
+    /// The time without its fraction of a second.
+    package var date: Date { Date(timeIntervalSince1970: Double(unixTime)) }
+
     /// The Unix time in the only format that Docker's API accepts, such as `1797915600.000000250`.
     package var seconds: String {
-        "\(nanoseconds / Self.second)." + Self.padded(nanoseconds % Self.second, to: 9)
+        "\(unixTime)." + Self.padded(nanoseconds % Self.second, to: 9)
     }
 
     /// The time in ISO 8601 format with milliseconds, such as `2026-12-22T14:30:00.250Z`.
     package var text: String {
-        let date = Date(timeIntervalSince1970: Double(nanoseconds / Self.second))
-        return "\(date.ISO8601Format().dropLast()).\(Self.padded(nanoseconds % Self.second / 1_000_000, to: 3))Z"
+        "\(date.ISO8601Format().dropLast()).\(Self.padded(nanoseconds % Self.second / 1_000_000, to: 3))Z"
     }
 
     private static func padded(_ number: Int, to width: Int) -> String {
@@ -133,7 +125,7 @@ private struct Scanner {
         let isBehind = take("-")
         guard isBehind || take("+"), let hours = number(2...2) else { return nil }
         _ = take(":")
-        guard let minutes = number(2...2) else { return nil }
+        guard let minutes = number(2...2), hours < 24, minutes < 60 else { return nil }
         return (hours * 3600 + minutes * 60) * (isBehind ? -1 : 1)
     }
 }
