@@ -8,16 +8,18 @@ enum PostgresLoadHelpers {
 
     static let removal = "DROP SCHEMA \(schema) CASCADE;"
 
-    /// Returns the statements with which the superuser creates the functions for a database's owner.
-    static func creation(for owner: String) -> String {
-        let access = "CREATE SCHEMA \(schema); GRANT USAGE ON SCHEMA \(schema) TO \(Quote.postgresName(owner));"
-        return [access, addExtension, build].joined(separator: "\n")
+    /// Returns the statements with which the superuser creates the functions for the role that loads.
+    ///
+    /// - Parameter owner: the database's later owner.
+    static func creation(for role: String, owner: String) -> String {
+        let access = "CREATE SCHEMA \(schema); GRANT USAGE ON SCHEMA \(schema) TO \(Quote.postgresName(role));"
+        return [access, addExtension(owner: owner), build].joined(separator: "\n")
     }
 
-    /// Lets the owner create those of Trivet's extensions that need a superuser, and fill their tables.
+    /// Lets the dump create those of Trivet's extensions that need a superuser, and fill their tables.
     ///
-    /// An extension's script could call the owner's functions with all rights, so the dump must not have created any.
-    private static var addExtension: String {
+    /// An extension's script could call the dump's functions with all rights, so it must not have created any.
+    private static func addExtension(owner: String) -> String {
         let known = PostgresExtension.all.map(Quote.postgresString).joined(separator: ", ")
         return """
             CREATE FUNCTION \(schema).add_extension(wanted text, place text) RETURNS void
@@ -25,18 +27,18 @@ enum PostgresLoadHelpers {
             DECLARE filled regclass;
             BEGIN
               IF wanted NOT IN (\(known)) THEN RAISE 'Trivet cannot install the extension %', wanted; END IF;
-              IF session_user IN (SELECT pg_get_userbyid(proowner) FROM pg_proc UNION SELECT pg_get_userbyid(typowner) FROM pg_type
-                UNION SELECT pg_get_userbyid(oprowner) FROM pg_operator)
+              IF EXISTS (SELECT proowner FROM pg_proc UNION SELECT typowner FROM pg_type UNION SELECT oprowner FROM pg_operator
+                EXCEPT SELECT oid FROM pg_roles WHERE rolsuper)
               THEN RAISE 'the extension % must come before the other objects of the dump', wanted; END IF;
               EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I', wanted, place);
               FOR filled IN SELECT unnest(extconfig) FROM pg_extension WHERE extname = wanted LOOP
-                EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I', filled, session_user);
+                EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I, %I', filled, session_user, \(Quote.postgresString(owner)));
               END LOOP;
             END $$;
             """
     }
 
-    /// Builds an index or fills a materialized view, with the owner's rights.
+    /// Builds an index or fills a materialized view, with the rights of the role that loads.
     ///
     /// Since version 17, PostgreSQL does that without the session's search path. A function that relies on it gets its
     /// own, as the release notes advise. A dump turns row security off, which fails where it binds the owner too.

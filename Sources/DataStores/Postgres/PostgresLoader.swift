@@ -6,7 +6,7 @@ import Systems
 
 /// Creates a database from a dump. It gets its name only once the whole dump has been loaded.
 ///
-/// The dump runs as the database's owner, because a superuser would run the application's functions with all rights.
+/// The dump runs as a ``LoadingRole``. The database's owner could drop the live database, and a superuser anything.
 struct PostgresLoader: Sendable {
     typealias Sink = ([UInt8]) async throws -> Void
 
@@ -23,17 +23,24 @@ struct PostgresLoader: Sendable {
         let loading = PostgresNames.loadingPrefix + Digest.sha256("\(host) \(target)").prefix(12)
         let displaced = "\(loading)_empty"
         for name in [loading, displaced] { try await client.drop(database: name) }
+        let role = LoadingRole(loading)
+        try await client.query(role.removal + role.creation)
         try await withCleanup {
-            try await client.provide(loading, as: setup)
-            try await client.query(PostgresLoadHelpers.creation(for: setup.owner), in: loading)
-            try await run(source, in: loading)
+            try await client.provide(loading, as: PostgresCluster.Database(owner: role.name))
+            try await client.query(PostgresLoadHelpers.creation(for: role.name, owner: setup.owner), in: loading)
+            try await run(source, as: role)
             try await client.query(PostgresLoadHelpers.removal, in: loading)
             // Without statistics the first queries are slow, but the data is whole.
-            _ = try? await client.query("ANALYZE;", in: loading, as: setup.owner, within: 86_400)
+            var analysis = role.script(by: client.login)
+            (analysis.input, analysis.timeout) = ("ANALYZE;\n", 86_400)
+            _ = try? await Shell.run(analysis)
+            try await client.query(role.handover(to: setup.owner), in: loading, within: 3600)
+            try await client.provide(loading, as: setup)
             try await client.addExtensions(setup.extensions, to: loading)
             try await publish(loading, as: target, displacing: displaced)
         } cleanup: {
             try? await client.drop(database: loading)
+            _ = try? await client.query(role.removal)
         }
     }
 
@@ -55,10 +62,10 @@ struct PostgresLoader: Sendable {
         log.warn("an application wrote to \(target) just before it was restored; that data is kept in \(kept)")
     }
 
-    private func run(_ source: (Sink) async throws -> Void, in database: String) async throws {
-        var filter = PostgresLoadFilter()
+    private func run(_ source: (Sink) async throws -> Void, as role: LoadingRole) async throws {
+        var filter = PostgresLoadFilter(owner: setup.owner)
         let errors = CollectedLines()
-        let command = client.login.script(in: database, as: setup.owner)
+        let command = role.script(by: client.login)
         let status = try await Shell.write(to: command, onOutput: { _ in }, onError: errors.add) { input in
             // The restricted mode keeps the dump from making psql run a program. Only this key would end it.
             let key = Digest.hex((0..<16).map { _ in UInt8.random(in: 0...255) })

@@ -4,7 +4,7 @@ import Escaping
 /// I/O.
 ///
 /// The old server's roles and the database's old name do not exist there. The filter is a convenience, and protects
-/// nothing: the owner's privileges and psql's restricted mode do.
+/// nothing: the role's privileges and psql's restricted mode do.
 package struct PostgresLoadFilter {
     private enum Part {
         case betweenStatements
@@ -50,7 +50,11 @@ package struct PostgresLoadFilter {
     /// The databases in which the dump creates something.
     private var filled: Set<String> = []
 
-    package init() {}
+    /// The spellings of the role for which the session stands in.
+    private let ownerNames: [String]
+
+    /// - Parameter owner: the database's later owner, if another role runs the SQL.
+    package init(owner: String? = nil) { ownerNames = owner.map { [$0, Quote.postgresName($0)] } ?? [] }
 
     /// Reads the next part of the dump, and returns the bytes to pass on.
     package mutating func read(_ bytes: [UInt8]) -> [UInt8] {
@@ -142,7 +146,8 @@ package struct PostgresLoadFilter {
         if starts(Self.privilegeStarts) {
             let isAboutDatabase = starts(["GRANT ", "REVOKE "]) && statement.containsBytes(" ON DATABASE ")
             let isMembership = starts(["GRANT "]) && !statement.containsBytes(" ON ")
-            return isAboutDatabase || isMembership ? "" : Self.attempt(Self.literal(statement), otherwise: "NULL")
+            guard !isAboutDatabase, !isMembership else { return "" }
+            return Self.attempt(Self.literal(namingSession(in: statement)), otherwise: "NULL")
         }
         if let match = statement.wholeMatch(
             of: /CREATE EXTENSION IF NOT EXISTS "?([\w-]+)"? WITH SCHEMA "?([^"';]+)"?;/
@@ -155,6 +160,19 @@ package struct PostgresLoadFilter {
             return PostgresDump.fullSearchPath
         }
         return starts(["CREATE SCHEMA "]) ? "\(statement)\n\(PostgresDump.fullSearchPath)" : statement
+    }
+
+    /// Gives the session the privileges that a statement gives to the owner, or takes from it.
+    private func namingSession(in statement: String) -> String {
+        guard !statement.hasBytePrefix("COMMENT ") else { return statement }
+        var statement = statement
+        for name in ownerNames {
+            for form in [" FOR ROLE % ", " TO %;", " FROM %;"] {
+                let (old, new) = (form.replacingBytes("%", with: name), form.replacingBytes("%", with: "SESSION_USER"))
+                statement = statement.replacingBytes(old, with: new)
+            }
+        }
+        return statement
     }
 
     /// A materialized view has only derived rows, so an error in its query must not keep a backup from loading.

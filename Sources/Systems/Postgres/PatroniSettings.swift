@@ -80,7 +80,8 @@ struct PatroniSettings {
             """
     }
 
-    /// The server knows no passwords. A member may log in as anybody, and a router as the applications' users.
+    /// A member may log in as anybody, and a router as the applications' users. The roles that load dumps have
+    /// passwords instead, because PostgreSQL 15 maps only names that are known in advance.
     private var access: String {
         let users = spec.allUsers.map(\.name)
         let ofMembers = [PostgresNames.superuser, PostgresNames.restoredOwner] + users
@@ -89,6 +90,8 @@ struct PatroniSettings {
             ofMembers.map { "trivet \(PostgresSystem.name) \($0)" }
             + ofRouters.map { "trivet \(PostgresRouterSystem.name) \($0)" }
         let rules = [
+            "local all +\(PostgresNames.loaders) scram-sha-256",
+            "hostssl all +\(PostgresNames.loaders) all scram-sha-256 clientcert=verify-ca",
             "local all,replication all peer map=trivet", "hostssl all,replication all all cert map=trivet",
         ]
         let lists: KeyValuePairs = ["pg_hba": rules, "pg_ident": map]

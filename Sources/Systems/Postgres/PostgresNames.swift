@@ -9,7 +9,9 @@ package enum PostgresNames {
     package static let superuser = "postgres"
     /// The owner of a restored database that the estate file does not name.
     package static let restoredOwner = "trivet_restored"
-    /// The start of a database's name while a dump is loaded into it.
+    /// The group of the temporary roles that load dumps. Only they have passwords.
+    package static let loaders = "trivet_loaders"
+    /// The start of a database's name while a dump is loaded into it, and of the name of the role that loads.
     package static let loadingPrefix = "trivet_loading_"
 
     /// The directory of the data, the archive, and data that was set aside. It belongs to ``superuser``.

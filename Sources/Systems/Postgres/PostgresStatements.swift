@@ -15,7 +15,8 @@ package enum PostgresStatements {
             FROM pg_database d WHERE datname NOT IN ('postgres', 'template0', 'template1') ORDER BY datname),
           'roles', ARRAY(SELECT jsonb_build_object('name', rolname, 'mayLogIn', rolcanlogin,
             'groups', ARRAY(SELECT DISTINCT pg_get_userbyid(roleid) FROM pg_auth_members WHERE member = r.oid ORDER BY 1))
-            FROM pg_roles r WHERE rolname !~ '^pg_' AND rolname <> 'postgres' ORDER BY rolname));
+            FROM pg_roles r WHERE rolname !~ '^(pg_|\(PostgresNames.loadingPrefix))'
+            AND rolname NOT IN ('postgres', '\(PostgresNames.loaders)') ORDER BY rolname));
         """
 
     /// The tables of the application, without those of PostgreSQL and its extensions.

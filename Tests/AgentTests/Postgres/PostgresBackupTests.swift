@@ -201,6 +201,8 @@ import Testing
                 "CREATE EXTENSION IF NOT EXISTS file_fdw WITH SCHEMA public;\n": "cannot install the extension",
                 "CREATE TYPE mine AS ();\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
                     "must come before",
+                "set role pg_database_owner; create type mine as (); reset role;\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
+                    "must come before",
                 "": "no SQL",
             ]
             for (dump, cause) in dumps {
@@ -212,6 +214,52 @@ import Testing
             }
             #expect(try await estate.client.contents().databases.map(\.name) == ["forum"])
             #expect(!HostFile.exists(mark))
+        }
+    }
+
+    @Test func `no statement of a dump reaches the live database or its owner`() async throws {
+        try await SavedPostgres.with { estate in
+            try await estate.server.sql("CREATE TABLE notes AS SELECT 1 AS n;", in: "forum", as: "forum")
+            let statements = [
+                "drop database if exists forum;", "  /**/ DROP DATABASE forum WITH (FORCE);",
+                "SELECT 1; Drop Database forum;", "alter database forum set default_transaction_read_only = on;",
+                "alter role forum set statement_timeout = 1;", "set role forum;", "alter database forum connection limit 0;",
+            ]
+            for statement in statements {
+                try estate.server.directory.write(["dump": "CREATE TABLE t ();\n\(statement)\n"])
+                await #expect(throws: JobFailure.self, "\(statement)") {
+                    try await estate.load(estate.server.directory["dump"], as: "loaded")
+                }
+            }
+            #expect(try await estate.server.sql("TABLE notes;", in: "forum", as: "forum") == ["1"])
+            let remains = "TABLE pg_db_role_setting; SELECT rolname FROM pg_roles WHERE rolname ~ 'loading';"
+            #expect(try await estate.server.sql(remains) == [])
+        }
+    }
+
+    @Test func `a load leaves the owner the privileges and policies that the dump gives it`() async throws {
+        try await SavedPostgres.with { estate in
+            let application = """
+                CREATE TABLE log (n int); REVOKE DELETE ON log FROM forum; GRANT INSERT ON log TO reporter;
+                ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT INSERT ON TABLES TO reporter WITH GRANT OPTION;
+                ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
+                CREATE POLICY own ON log AS RESTRICTIVE TO CURRENT_USER USING (n > 0);
+
+                """
+            let state = """
+                SELECT ARRAY(SELECT unnest(relacl)::text ORDER BY 1) FROM pg_class WHERE relname = 'log';
+                SELECT defaclrole::regrole, defaclnamespace, defaclacl FROM pg_default_acl ORDER BY 2;
+                SELECT roles FROM pg_policies;
+                """
+            try await estate.server.sql(application, in: "forum", as: "forum")
+            let original = try await estate.server.sql(state, in: "forum")
+            try estate.server.directory.write(["written": application.replacing("; ", with: ";\n")])
+            try await Shell.check(estate.server.script("pg_dump forum > dumped"))
+            for (name, file) in ["written": estate.server.directory["written"], "dumped": "\(estate.server.home)/dumped"] {
+                try await estate.load(file, as: name)
+                #expect(try await estate.server.sql(state, in: name) == original, "\(name)")
+            }
+            #expect(try await estate.missingActions() == [])
         }
     }
 

@@ -27,7 +27,12 @@ struct SavedPostgres {
 
     static func with(_ body: (SavedPostgres) async throws -> Void) async throws {
         let settings = "archive_mode = always\narchive_command = 'sh ../archive.sh %p %f'\nmin_wal_size = 32MB"
-        let prepare = "cat > ../archive.sh << 'END'\n\(PostgresCommands.archiver)END\n"
+        let prepare = """
+            cat > ../archive.sh << 'END'
+            \(PostgresCommands.archiver)END
+            sed -i '1i local all +\(PostgresNames.loaders) scram-sha-256' pg_hba.conf
+
+            """
         try await LocalPostgres.with(settings: settings, prepare: prepare) { server in
             let estate = SavedPostgres(server: server, repository: try Repository())
             defer { estate.repository.remove() }
