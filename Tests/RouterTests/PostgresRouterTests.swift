@@ -32,6 +32,23 @@ import Testing
         }
     }
 
+    @Test func `a client without a password can use up neither the logins nor the memory`() async throws {
+        try await RoutedPostgres.with { estate in
+            let script = """
+                import socket, struct, sys
+                def connect(source): return socket.create_connection(("127.0.0.1", int(sys.argv[1])), 300, (source, 0))
+                kerberos = struct.pack("!II", 8, 80877104)
+                def ask(client): client.sendall(kerberos); return client.recv(1).decode()
+                idle = [connect("127.0.0.2") for _ in range(256)]
+                print({ask(client) for client in idle}, b"53300" in connect("127.0.0.2").makefile("rb").read())
+                other = connect("127.0.0.3")
+                print(ask(other), ask(other))
+                """
+            let result = try await Shell.run(Command("python3", ["-c", script, "\(estate.port)"], timeout: 600))
+            #expect(result.lines == ["{'N'} True", "N E"], "\(result.errors)")
+        }
+    }
+
     @Test func `a cancelled statement ends with PostgreSQL's own error`() async throws {
         try await RoutedPostgres.with { estate in
             let script = "-c 'SELECT pg_sleep(200)' & \(RoutedPostgres.awaiting("PgSleep")); kill -INT $!; wait $!"

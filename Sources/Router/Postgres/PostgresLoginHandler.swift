@@ -28,20 +28,28 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
 
     private let router: PostgresRouter
     private let channel: any Channel
+    private let address: String
     private var stage = Stage.startup
     private var input = ByteBuffer()
     private var hasTLS = false
+    private var hasAskedForKerberos = false
     private var deadline: Scheduled<Void>?
 
     init(_ channel: any Channel, of router: PostgresRouter) {
         self.channel = channel
         self.router = router
+        address = channel.remoteAddress?.ipAddress ?? ""
     }
 
-    func handlerAdded(context: ChannelHandlerContext) { awaitClient() }
+    func handlerAdded(context: ChannelHandlerContext) {
+        guard !router.beginLogin(of: address) else { return awaitClient() }
+        setDeadline(seconds: 0, PostgresRefusal(code: "53300", text: "too many unfinished logins from this address"))
+        stage = .waiting
+    }
 
     func handlerRemoved(context: ChannelHandlerContext) {
         deadline?.cancel()
+        router.endLogin(of: address)
         router.tracker.stopWaiting(self)
     }
 
@@ -91,7 +99,11 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
     private func handle(_ packet: StartupPacket) throws(PostgresRefusal) {
         switch packet {
         case .tlsRequest: try startTLS()
-        case .kerberosRequest: channel.writeAndFlush(ByteBuffer(string: "N"), promise: nil)
+        case .kerberosRequest:
+            // A client that reads no responses could otherwise fill the router's memory with them.
+            guard !hasAskedForKerberos else { throw .malformed }
+            hasAskedForKerberos = true
+            channel.writeAndFlush(ByteBuffer(string: "N"), promise: nil)
         case .cancel(let key):
             stage = .waiting
             router.cancel(key) { [channel] in channel.close(promise: nil) }
@@ -147,7 +159,7 @@ final class PostgresLoginHandler: ChannelInboundHandler, RemovableChannelHandler
     }
 
     private func awaitClient() {
-        setDeadline(seconds: 60, PostgresRefusal(code: "57014", text: "canceling authentication due to timeout"))
+        setDeadline(seconds: 10, PostgresRefusal(code: "57014", text: "canceling authentication due to timeout"))
     }
 
     private func awaitPrimary() {

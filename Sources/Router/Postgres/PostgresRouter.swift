@@ -5,12 +5,17 @@ import RouterProtocol
 
 /// The state of the router for PostgreSQL: its settings, the primary and the sessions. All of it lives on one event loop.
 final class PostgresRouter {
+    /// The most connections of one address that may be logging in.
+    private static let mostLogins = 256
+
     let logger: Logger
     let tracker: PrimaryTracker
     var accounts: ScramAccounts
     private(set) var clientTLS: NIOSSLContext
     private(set) var timeoutFactor: Int
     private var sessions: [ObjectIdentifier: PostgresSession] = [:]
+    /// The number of connections that are logging in, by client address.
+    private var logins: [String: Int] = [:]
 
     init(_ settings: PostgresRouterSettings, on loop: any EventLoop, logger: Logger) throws {
         self.logger = logger
@@ -37,6 +42,14 @@ final class PostgresRouter {
         try channel.detectDeadPeer()
         try channel.pipeline.syncOperations.addHandler(PostgresLoginHandler(channel, of: self))
     }
+
+    /// Returns whether the address may begin a login. Either way, ``endLogin(of:)`` must follow.
+    func beginLogin(of address: String) -> Bool {
+        logins[address, default: 0] += 1
+        return logins[address, default: 0] <= Self.mostLogins
+    }
+
+    func endLogin(of address: String) { logins[address] = logins[address].flatMap { $0 > 1 ? $0 - 1 : nil } }
 
     func add(_ session: PostgresSession, until closed: EventLoopFuture<Void>) {
         let id = ObjectIdentifier(session)
