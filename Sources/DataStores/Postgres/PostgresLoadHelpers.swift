@@ -16,6 +16,18 @@ enum PostgresLoadHelpers {
         return [access, addExtension(owner: owner), build].joined(separator: "\n")
     }
 
+    /// Returns the SQL that creates those missing extensions which need a superuser. Any owner could add the others.
+    static func adding(_ extensions: [String]) -> String {
+        guard !extensions.isEmpty else { return "" }
+        return """
+            SELECT \(schema).add_extension(name, 'public') FROM pg_catalog.pg_available_extensions
+              JOIN pg_catalog.pg_available_extension_versions USING (name)
+              WHERE name IN (\(extensions.map(Quote.postgresString).joined(separator: ", ")))
+              AND version = default_version AND installed_version IS NULL AND NOT trusted;
+
+            """
+    }
+
     /// Lets the dump create those of Trivet's extensions that need a superuser, and fill their tables.
     ///
     /// An extension's script could call the dump's functions with all rights, so it must not have created any.
@@ -30,7 +42,7 @@ enum PostgresLoadHelpers {
               IF EXISTS (SELECT proowner FROM pg_proc UNION SELECT typowner FROM pg_type UNION SELECT oprowner FROM pg_operator
                 EXCEPT SELECT oid FROM pg_roles WHERE rolsuper)
               THEN RAISE 'the extension % must come before the other objects of the dump', wanted; END IF;
-              EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I', wanted, place);
+              EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I WITH SCHEMA %I CASCADE', wanted, place);
               FOR filled IN SELECT unnest(extconfig) FROM pg_extension WHERE extname = wanted LOOP
                 EXECUTE format('GRANT SELECT, INSERT, UPDATE ON %s TO %I, %I', filled, session_user, \(Quote.postgresString(owner)));
               END LOOP;

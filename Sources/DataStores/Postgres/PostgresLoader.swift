@@ -63,7 +63,7 @@ struct PostgresLoader: Sendable {
     }
 
     private func run(_ source: (Sink) async throws -> Void, as role: LoadingRole) async throws {
-        var filter = PostgresLoadFilter(owner: setup.owner)
+        var filter = PostgresLoadFilter(owner: setup.owner, prelude: PostgresLoadHelpers.adding(setup.extensions))
         let errors = CollectedLines()
         let command = role.script(by: client.login)
         let status = try await Shell.write(to: command, onOutput: { _ in }, onError: errors.add) { input in

@@ -37,6 +37,12 @@ package struct PostgresLoadFilter {
         "ALTER DEFAULT PRIVILEGES ", "COMMENT ON EXTENSION ", "COMMENT ON SCHEMA ", "GRANT ", "REVOKE ",
     ]
 
+    /// The statements that `pg_dump` and `pg_dumpall` put before the last extension.
+    private static let openingStarts = [
+        "ALTER ", "COMMENT ", "CREATE COLLATION ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ",
+        "DROP ", "GRANT ", "REVOKE ", "SELECT PG_CATALOG.SET_CONFIG(", "SET ", "UPDATE PG_CATALOG.",
+    ]
+
     private var splitter = DumpLine.Splitter()
     private var lexer = PostgresLexer()
     private var part = Part.betweenStatements
@@ -53,8 +59,16 @@ package struct PostgresLoadFilter {
     /// The spellings of the role for which the session stands in.
     private let ownerNames: [String]
 
-    /// - Parameter owner: the database's later owner, if another role runs the SQL.
-    package init(owner: String? = nil) { ownerNames = owner.map { [$0, Quote.postgresName($0)] } ?? [] }
+    /// The SQL that has yet to be inserted before the dump's first object.
+    private var prelude: String
+
+    /// - Parameters:
+    ///   - owner: the database's later owner, if another role runs the SQL.
+    ///   - prelude: SQL to run after the dump's extensions, and before its other objects.
+    package init(owner: String? = nil, prelude: String = "") {
+        ownerNames = owner.map { [$0, Quote.postgresName($0)] } ?? []
+        self.prelude = prelude
+    }
 
     /// Reads the next part of the dump, and returns the bytes to pass on.
     package mutating func read(_ bytes: [UInt8]) -> [UInt8] {
@@ -66,6 +80,7 @@ package struct PostgresLoadFilter {
     /// Returns the last bytes to pass on.
     package mutating func finish() -> [UInt8] {
         let rest = read([UInt8(ascii: "\n")])
+        if case .betweenStatements = part { return rest + prelude.utf8 }
         guard case .adapted(let statement) = part else { return rest }
         return rest + statement
     }
@@ -108,6 +123,10 @@ package struct PostgresLoadFilter {
         if line.starts(withAnyOf: ["\\connect ", "\\restrict ", "\\unrestrict ", "\\encoding "]) { return false }
         guard !line.starts(with: "--"), line.bytes.contains(where: { $0 > UInt8(ascii: " ") }) else { return true }
         hasStatement = true
+        if !prelude.isEmpty, !Self.openingStarts.contains(where: Self.text(of: line.bytes.prefix(40)).uppercased().hasBytePrefix) {
+            output += prelude.utf8
+            prelude = ""
+        }
         if line.starts(withAnyOf: Self.adaptedStarts) {
             part = .adapted([])
         } else {

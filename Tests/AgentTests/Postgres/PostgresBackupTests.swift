@@ -263,6 +263,17 @@ import Testing
         }
     }
 
+    @Test func `a listed extension that needs the superuser is created before the dump's functions`() async throws {
+        try await SavedPostgres.with { estate in
+            var estate = estate
+            estate.spec.databases[0].extensions = ["amcheck"]
+            try estate.server.directory.write(["dump": "create function mine() returns int return 1;\n"])
+            try await estate.load(estate.server.directory["dump"], as: "loaded")
+            let order = "SELECT e.oid < p.oid FROM pg_extension e, pg_proc p WHERE extname = 'amcheck' AND proname = 'mine';"
+            #expect(try await estate.server.sql(order, in: "loaded") == ["t"])
+        }
+    }
+
     @Test func `users reach only their databases, and a new owner gets the tables`() async throws {
         try await SavedPostgres.with { estate in
             var estate = estate
