@@ -96,15 +96,26 @@ struct TimeArgument {
             let forms = "10m, 2h, 1d, 14:30, 2026-01-31, \"2026-01-31 14:30\" or 2026-01-31T13:30:00Z"
             return Failure(.invalid, "`\(text)` is not a valid time", next: "use a form such as \(forms)")
         case .future:
-            return Failure(.invalid, "`\(text)` is in the future", next: "use a time before \(LocalTime.zonedText(now))")
+            return Failure(
+                .invalid,
+                "`\(text)` is in the future",
+                next: "use a time before \(LocalTime.zonedText(now))"
+            )
         case .skipped:
-            return Failure(.invalid, "`\(text)` does not exist, because the clocks went forward", next: "use an earlier or later time")
+            return Failure(
+                .invalid,
+                "`\(text)` does not exist, because the clocks went forward",
+                next: "use an earlier or later time"
+            )
         case .repeated(let offsets):
-            let zones = offsets.map { ($0 < 0 ? "-" : "+") + LogTime(nanoseconds: 0).moved(by: abs($0)).text.dropFirst(11).prefix(5) }
+            let zones = offsets.map {
+                ($0 < 0 ? "-" : "+") + LogTime(nanoseconds: 0).moved(by: abs($0)).text.dropFirst(11).prefix(5)
+            }
             return Failure(
                 .invalid,
                 "`\(text)` occurred twice, because the clocks went back",
-                next: "write the date and time, directly followed by \(zones[0]) for the first or \(zones[1]) for the second"
+                next:
+                    "write the date and time, directly followed by \(zones[0]) for the first or \(zones[1]) for the second"
             )
         }
     }

@@ -67,7 +67,7 @@ package struct ContainerPostgres: Sendable {
             "CREATE DATABASE \(Self.loading) OWNER \(owner) TEMPLATE template0 \(options);",
             in: "template1"
         )
-        try await query(PostgresLoadHelpers.creation(for: model.owner), in: Self.loading)
+        try await query(PostgresLoadHelpers.creation(for: model.owner, owner: model.owner), in: Self.loading)
         return command("load_as", [model.owner, Self.loading])
     }
 

@@ -39,7 +39,8 @@ package struct PostgresLoadFilter {
 
     /// The statements that `pg_dump` and `pg_dumpall` put before the last extension.
     private static let openingStarts = [
-        "ALTER ", "COMMENT ", "CREATE COLLATION ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ", "CREATE SCHEMA ",
+        "ALTER ", "COMMENT ", "CREATE COLLATION ", "CREATE DATABASE ", "CREATE EXTENSION ", "CREATE ROLE ",
+        "CREATE SCHEMA ",
         "DROP ", "GRANT ", "REVOKE ", "SELECT PG_CATALOG.SET_CONFIG(", "SET ", "UPDATE PG_CATALOG.",
     ]
 
@@ -123,7 +124,9 @@ package struct PostgresLoadFilter {
         if line.starts(withAnyOf: ["\\connect ", "\\restrict ", "\\unrestrict ", "\\encoding "]) { return false }
         guard !line.starts(with: "--"), line.bytes.contains(where: { $0 > UInt8(ascii: " ") }) else { return true }
         hasStatement = true
-        if !prelude.isEmpty, !Self.openingStarts.contains(where: Self.text(of: line.bytes.prefix(40)).uppercased().hasBytePrefix) {
+        if !prelude.isEmpty,
+            !Self.openingStarts.contains(where: Self.text(of: line.bytes.prefix(40)).uppercased().hasBytePrefix)
+        {
             output += prelude.utf8
             prelude = ""
         }

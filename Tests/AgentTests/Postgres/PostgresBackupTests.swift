@@ -201,7 +201,8 @@ import Testing
                 "CREATE EXTENSION IF NOT EXISTS file_fdw WITH SCHEMA public;\n": "cannot install the extension",
                 "CREATE TYPE mine AS ();\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
                     "must come before",
-                "set role pg_database_owner; create type mine as (); reset role;\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
+                // PostgreSQL 15 notices that membership only after a role has changed.
+                "alter role current_user password 'x';\nset role pg_database_owner; create type mine as (); reset role;\nCREATE EXTENSION IF NOT EXISTS amcheck WITH SCHEMA public;\n":
                     "must come before",
                 "": "no SQL",
             ]
@@ -223,7 +224,8 @@ import Testing
             let statements = [
                 "drop database if exists forum;", "  /**/ DROP DATABASE forum WITH (FORCE);",
                 "SELECT 1; Drop Database forum;", "alter database forum set default_transaction_read_only = on;",
-                "alter role forum set statement_timeout = 1;", "set role forum;", "alter database forum connection limit 0;",
+                "alter role forum set statement_timeout = 1;", "set role forum;",
+                "alter database forum connection limit 0;",
             ]
             for statement in statements {
                 try estate.server.directory.write(["dump": "CREATE TABLE t ();\n\(statement)\n"])
@@ -255,7 +257,9 @@ import Testing
             let original = try await estate.server.sql(state, in: "forum")
             try estate.server.directory.write(["written": application.replacing("; ", with: ";\n")])
             try await Shell.check(estate.server.script("pg_dump forum > dumped"))
-            for (name, file) in ["written": estate.server.directory["written"], "dumped": "\(estate.server.home)/dumped"] {
+            for (name, file) in [
+                "written": estate.server.directory["written"], "dumped": "\(estate.server.home)/dumped",
+            ] {
                 try await estate.load(file, as: name)
                 #expect(try await estate.server.sql(state, in: name) == original, "\(name)")
             }
@@ -269,7 +273,8 @@ import Testing
             estate.spec.databases[0].extensions = ["amcheck"]
             try estate.server.directory.write(["dump": "create function mine() returns int return 1;\n"])
             try await estate.load(estate.server.directory["dump"], as: "loaded")
-            let order = "SELECT e.oid < p.oid FROM pg_extension e, pg_proc p WHERE extname = 'amcheck' AND proname = 'mine';"
+            let order =
+                "SELECT e.oid < p.oid FROM pg_extension e, pg_proc p WHERE extname = 'amcheck' AND proname = 'mine';"
             #expect(try await estate.server.sql(order, in: "loaded") == ["t"])
         }
     }
