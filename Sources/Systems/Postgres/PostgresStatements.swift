@@ -16,7 +16,7 @@ package enum PostgresStatements {
           'roles', ARRAY(SELECT jsonb_build_object('name', rolname, 'mayLogIn', rolcanlogin,
             'groups', ARRAY(SELECT DISTINCT pg_get_userbyid(roleid) FROM pg_auth_members WHERE member = r.oid ORDER BY 1))
             FROM pg_roles r WHERE rolname !~ '^(pg_|\(PostgresNames.loadingPrefix))'
-            AND rolname NOT IN ('postgres', '\(PostgresNames.loaders)') ORDER BY rolname));
+            AND rolname NOT IN ('postgres', \(Quote.postgresString(PostgresNames.loaders))) ORDER BY rolname));
         """
 
     /// The tables of the application, without those of PostgreSQL and its extensions.
