@@ -41,7 +41,8 @@ struct ConsolePart: AgentPart, StatusContributor {
         sessions = LoginSessions(name: name ?? "", seal: TokenSigner(key: Secret(key)), people: people)
     }
 
-    /// Without a console, the key signs only the passes for unpublished routes, and nobody can log in with a passkey.
+    /// The sessions for passkey logins, or nil if the estate has no console. Such an estate still has the signing key,
+    /// because the links to unpublished stacks need it.
     private var consoleSessions: LoginSessions? { context.settings.wayIn?.consoleName == nil ? nil : sessions }
 
     var services: [any Service] { consoleSessions.map { [$0.people] } ?? [] }

@@ -114,7 +114,8 @@ package struct Network: Sendable, Equatable {
         case anywhere, admin
     }
 
-    /// Who may reach SSH. If it is nil, only ``admin`` may, and the SSH server keeps its own settings.
+    /// The value of `network.ssh`. If it is nil, the firewall admits SSH only from the addresses in ``admin``, and Trivet
+    /// does not change the SSH server's settings.
     package var ssh: SSHAccess?
     /// The only outside ranges to which the stacks' containers may connect, or nil for all.
     package var egress: [AddressRange]?

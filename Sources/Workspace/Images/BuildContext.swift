@@ -59,7 +59,7 @@ package struct BuildContext: Sendable {
         for name in names.sorted() { add(path + [name], at: "\(place)/\(name)") }
     }
 
-    /// As with `docker build`, an excluded path need not be readable.
+    /// Records a path that cannot be read, unless `.dockerignore` excludes it. `docker build` skips such a path too.
     private mutating func noteUnreadable(_ path: [String], at place: String) {
         if !rules.excludesPath(path) { unreadable.append(place) }
     }
