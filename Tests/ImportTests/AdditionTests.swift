@@ -54,6 +54,19 @@ import Testing
         #expect(result["db"]?["volumes"]?.items.map { $0["source"]?.text } == ["db", "/dev/null"])
     }
 
+    @Test(arguments: [("postgres:18", true), ("postgres", true), ("postgres:17", false)])
+    func `lets PostgreSQL 18 start with the mount of earlier versions`(image: String, isChanged: Bool) throws {
+        let compose = """
+            services:
+              db: { image: "\(image)", volumes: ["db:/var/lib/postgresql/data"] }
+              web: { image: a, ports: ["8080:80"] }
+            volumes: { db: {} }
+            """
+        let (addition, result) = try add(["app/compose.yaml": compose])
+        #expect(addition.faults.isEmpty && result.faults.isEmpty)
+        #expect(result["db"]?["environment"]?["PGDATA"]?.text == (isChanged ? "/var/lib/postgresql/data" : nil))
+    }
+
     @Test func `leaves the other ports as they are written, also after an edit`() throws {
         let ports = "'3000:3000', '127.0.0.1:9001:9001', { target: 8404, published: 8404, host_ip: 100.64.0.5 }"
         let files = ["app/compose.yaml": "services: { web: { image: a, ports: [\(ports)] } }"]

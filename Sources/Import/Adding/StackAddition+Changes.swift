@@ -35,10 +35,18 @@ extension StackAddition {
             if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
                 addMount("/dev/null:\(target):ro", to: service)
             }
+            if service.hasFormerPostgresMount { keepPostgresDataInMount(of: service) }
             mountFilesWithSecrets(of: service)
             fillPasswords(of: service, allowsEmpty: allowsEmpty)
             fitToExclusiveVolumes(service)
         }
+    }
+
+    /// Makes PostgreSQL 18 use the mount of a file that was written for an earlier version, instead of refusing to start.
+    private func keepPostgresDataInMount(of service: ServiceConversion) {
+        let directory: String = ServiceConversion.formerPostgresData
+        changes.set(["services", service.name, "environment", "PGDATA"], to: .text(directory))
+        remarks.append("\(service.name): PGDATA is now \(directory), because the volume is mounted there")
     }
 
     func addMount(_ mount: String, to service: ServiceConversion) {
