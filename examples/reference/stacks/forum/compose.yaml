@@ -8,7 +8,7 @@ services:
       DISCOURSE_FORCE_HTTPS: "true"
       DISCOURSE_DEVELOPER_EMAILS: ops@weather.example
       DISCOURSE_SECRET_KEY_BASE: ${SECRET_KEY_BASE}
-      DISCOURSE_DB_HOST: 10.77.255.1
+      DISCOURSE_DB_HOST: trivet-db.internal
       DISCOURSE_DB_NAME: forum
       DISCOURSE_DB_USERNAME: forum
       DISCOURSE_DB_PASSWORD: ${DB_PASSWORD}

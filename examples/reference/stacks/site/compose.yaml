@@ -1,7 +1,7 @@
 x-site: &site
   image: registry.gitlab.com/weather/site:latest
   environment:
-    DB_HOST: 10.77.255.1
+    DB_HOST: trivet-db.internal
     DB_PASSWORD: ${DB_PASSWORD}
 
 services:
