@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import Hosts
 import Lab
 
 extension Release: ExpressibleByArgument {}
@@ -54,6 +55,7 @@ struct LabUpCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        try OwnBinary.requireStaticBuild()
         try Tools.check("up")
         let store = LabStore()
         let around = store.around(FileManager.default.currentDirectoryPath)

@@ -1,5 +1,5 @@
 import FoundationEssentials
-import Planning
+package import Planning
 
 /// The running Trivet executable.
 package enum OwnBinary {
@@ -11,6 +11,16 @@ package enum OwnBinary {
 
     /// The target of `/proc/self/exe`. The kernel appends ` (deleted)` if the file has been replaced.
     static var place: String { (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? path }
+
+    /// Refuses a program that loads Swift's libraries when it starts, because hosts do not have them.
+    package static func requireStaticBuild() throws(Failure) {
+        guard HostFile.text("/proc/self/maps")?.contains("/libswiftCore.so") == true else { return }
+        throw Failure(
+            .refused,
+            "this program comes from a plain `swift build`, and needs Swift's libraries, which hosts do not have",
+            next: "run `scripts/build --quick` for a lab or `scripts/build` for servers, and use the program that it names"
+        )
+    }
 
     static func content() throws -> [UInt8] {
         guard let content = HostFile.read(path) else {

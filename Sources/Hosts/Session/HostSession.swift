@@ -261,6 +261,7 @@ package final class HostSession: Sendable {
             if words[1] == digests[processor] {
                 _ = try await writer.write("keep 0\n")
             } else {
+                do { try OwnBinary.requireStaticBuild() } catch { return error }
                 let binary = try programs.content(for: processor)
                 _ = try await writer.write("send \(binary.count)\n")
                 _ = try await writer.write(binary)
