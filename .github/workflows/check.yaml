@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/cache@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
         with:
-          # These are BoringSSL's objects, which scripts/helpers/cc stores by toolchain and revision.
-          path: .build-objects/[0-9]*
-          key: objects-6.3.1-${{ hashFiles('Package.swift', 'scripts/helpers/cc') }}
+          # These are the compiled libraries, which scripts/build stores by toolchain and version.
+          path: ~/.cache/trivet/libraries
+          key: objects-6.3.1-${{ hashFiles('Package.swift', 'scripts/helpers/cc', 'scripts/helpers/swiftc') }}
       - run: scripts/test --unit

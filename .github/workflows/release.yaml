@@ -25,8 +25,8 @@ jobs:
       - uses: actions/cache@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
         with:
           # A tag can read only the caches of the main branch and its own, so this falls back to the cache of `check`.
-          path: .build-objects/[0-9]*
-          key: release-objects-6.3.1-${{ hashFiles('Package.swift', 'scripts/helpers/cc', 'scripts/toolchain/*') }}
+          path: ~/.cache/trivet/libraries
+          key: release-objects-6.3.1-${{ hashFiles('Package.swift', 'scripts/helpers/cc', 'scripts/helpers/swiftc', 'scripts/toolchain/*') }}
           restore-keys: objects-6.3.1-
       # The programs are built before the key is imported, so that no library's build script can read it.
       - name: Build for both processors
