@@ -134,9 +134,9 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Import", "Agent", "Console", "Operations", "Workspace", "Router", "Trust", "DataStores",
-                "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
-                argumentParser,
+                "Lab", "Migration", "Import", "Agent", "Console", "Operations", "Workspace", "Router", "Trust",
+                "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
+                "EngineTypes", "Escaping", argumentParser,
             ]
         ),
         module(
@@ -145,15 +145,18 @@ let package = Package(
             files: ["Base/debian-sources.sh", "Base/plain.sh", "Base/prepared.sh", "Base/virtual.sh", "Boot/entry.sh"]
         ),
         module(
-            "Import",
-            ["Systems", "Planning", "Estate", "EngineTypes", "Escaping", crypto],
+            "Migration",
+            [
+                "Import", "Operations", "Workspace", "Trust", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts",
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", crypto,
+            ],
             files: [
-                "Moving/inventory.sh", "Moving/inventory-database.sh", "Moving/inventory-paths.sh",
-                "Moving/inventory-references.sh", "Moving/inventory-writers.sh", "Moving/old.sh",
-                "Moving/old-database.sh", "Moving/old-finish.sh",
-                "Moving/old-web.sh",
+                "CutOver/inventory.sh", "CutOver/inventory-database.sh", "CutOver/inventory-paths.sh",
+                "CutOver/inventory-references.sh", "CutOver/inventory-writers.sh", "CutOver/old.sh",
+                "CutOver/old-database.sh", "CutOver/old-finish.sh", "CutOver/old-web.sh",
             ]
         ),
+        module("Import", ["Estate", "Escaping"]),
         module(
             "Agent",
             [
@@ -175,8 +178,8 @@ let package = Package(
         module(
             "Operations",
             [
-                "Import", "Workspace", "Trust", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines",
-                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts",
+                "Workspace", "Trust", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning",
+                "Estate", "EngineTypes", "Escaping", "Timeouts",
             ],
             files: ["Operators/logins.sh"]
         ),
@@ -293,8 +296,8 @@ let package = Package(
         tests(
             "Operations",
             [
-                "TestSupport", "Commands", "Import", "Workspace", "Trust", "DataStores", "AgentAPI", "Platform",
-                "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
+                "TestSupport", "Commands", "Migration", "Import", "Workspace", "Trust", "DataStores", "AgentAPI",
+                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
             ]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
@@ -316,18 +319,20 @@ let package = Package(
             "Router",
             ["TestSupport", "Hosts", "Planning", "RouterProtocol", logging, nioCore, nioEmbedded, nioHTTP, nioPosix]
         ),
-        tests("Import", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
+        tests("Import", ["TestSupport", "Estate"]),
+        tests("Migration", ["TestSupport", "Import", "Hosts", "Engines", "Planning", "Estate", "EngineTypes"]),
         .testTarget(
             name: "FuzzTests",
-            dependencies: ["TestSupport", "Import", "Router", "Hosts", "Estate", "Escaping", nioCore],
+            dependencies: ["TestSupport", "Migration", "Import", "Router", "Hosts", "Estate", "Escaping", nioCore],
             swiftSettings: settings
         ),
         tests("Lab", ["TestSupport", "Hosts", "Planning", "Estate", "Escaping"], exclude: ["Golden"]),
         tests(
             "Commands",
             [
-                "TestSupport", "Import", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts", "Engines",
-                "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "Lab", argumentParser,
+                "TestSupport", "Migration", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts",
+                "Engines", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "Lab",
+                argumentParser,
             ]
         ),
         .testTarget(

@@ -36,7 +36,12 @@ let package = Package(
     ],
     targets: [
         instrumented("Parsers", ["CZlib", .product(name: "NIOCore", package: "swift-nio")]),
-        instrumented("Readers", ["EngineTypes", "Planning", "Estate", "Escaping", crypto], flags: quickBuild),
+        instrumented(
+            "Readers",
+            ["Import", "EngineTypes", "Planning", "Estate", "Escaping", crypto],
+            flags: quickBuild
+        ),
+        instrumented("Import", ["Estate", "Escaping"], flags: quickBuild),
         instrumented("EngineTypes", ["Escaping"], flags: quickBuild),
         instrumented("Planning", ["EngineTypes", "Estate", "Escaping", "Timeouts", crypto], flags: quickBuild),
         instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto], flags: quickBuild),

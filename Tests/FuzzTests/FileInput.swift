@@ -1,10 +1,11 @@
 import Escaping
 import Estate
 import FoundationEssentials
+import Import
 
 // The fuzzer compiles this file into one module with the parsers.
 #if !FUZZER
-@testable import Import
+@testable import Migration
 #endif
 
 /// Runs one of the file parsers, and traps if it breaks an invariant.

@@ -2,7 +2,7 @@ import Engines
 import Foundation
 import Testing
 
-@testable import Import
+@testable import Migration
 
 struct AdoptedContainerTests {
     private static let id = "sha256:" + String(repeating: "b", count: 64)

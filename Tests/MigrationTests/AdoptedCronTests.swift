@@ -4,7 +4,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct AdoptedCronTests {
     /// Returns the site `station` after it and the site `blog` were given their cron jobs.

@@ -3,7 +3,7 @@ import Estate
 import Foundation
 import Testing
 
-@testable import Import
+@testable import Migration
 
 struct AdoptionReportTests {
     @Test func `an application with a decision is not ready, and its plan and report use the same name`() throws {

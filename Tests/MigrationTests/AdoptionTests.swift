@@ -3,7 +3,7 @@ import Estate
 import Foundation
 import Testing
 
-@testable import Import
+@testable import Migration
 
 struct AdoptionTests {
     static let text = "estate: tern\nhosts: { box: local }\n"

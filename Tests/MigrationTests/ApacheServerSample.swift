@@ -1,7 +1,7 @@
 import Estate
 import Testing
 
-@testable import Import
+@testable import Migration
 
 /// The inventory of a Debian 12 server whose Apache serves `a.example` from `/var/www/a`.
 struct ApacheServerSample {

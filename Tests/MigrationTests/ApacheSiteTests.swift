@@ -1,7 +1,8 @@
 import Estate
+import Import
 import Testing
 
-@testable import Import
+@testable import Migration
 
 struct ApacheSiteTests {
     private typealias Sample = ApacheServerSample

@@ -1,7 +1,7 @@
 import Planning
 import Testing
 
-@testable import Import
+@testable import Migration
 
 /// Both sides of a move, with a visitor who writes whenever a request could succeed.
 private struct Servers {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite struct `The owners of a folder that moves back` {
     private func options(estate: [String], old: [String]) -> [String] {

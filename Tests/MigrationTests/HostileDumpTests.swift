@@ -3,7 +3,7 @@ import Estate
 import Planning
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite struct `The scripts of a move` {
     @Test func `get no entries that an old server has hidden behind a line break`() throws {

@@ -1,7 +1,7 @@
 import Estate
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite struct `A site on the old server's own PostgreSQL` {
     private var sample: ApacheServerSample

@@ -5,7 +5,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct NginxSiteTests {
     private static let program = "\(Project.root)/.build/tools/usr/sbin/nginx"

@@ -4,7 +4,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct `The databases of an old server` {
     private func passwords(withHash hash: String, spelled literal: String) -> [String] {

@@ -3,7 +3,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 /// A directory with the files of an old server. Its daemons are stand-ins, and a file `broken-NAME` makes one fail.
 private struct ScriptedServer {

@@ -5,7 +5,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct `The other writers of a site` {
     private var sample: ApacheServerSample

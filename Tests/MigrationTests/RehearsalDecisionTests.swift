@@ -4,7 +4,7 @@ import FoundationEssentials
 import Planning
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite struct RehearsalDecisionTests {
     private let front = PageRequest(host: "a.example", path: "/", source: .frontPage)

@@ -5,7 +5,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 /// Runs the real inventory on directories, and adopts the sites in them.
 @Suite(.patientTimeouts) struct `The home of a site` {

@@ -3,7 +3,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct SiteImageTests {
     private static func sample(release: String = "bookworm", phpOrigin: String = "Debian") -> ApacheServerSample {

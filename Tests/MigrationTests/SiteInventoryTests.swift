@@ -1,9 +1,10 @@
 import Hosts
+import Import
 import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct SiteInventoryTests {
     static let tools = "\(Project.root)/.build/tools/usr"

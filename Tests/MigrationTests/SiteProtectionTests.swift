@@ -3,7 +3,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct SiteProtectionTests {
     /// Converts a site from the inventory of real files.

@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 import Workspace
 
+@testable import Migration
 @testable import Operations
 
 @Suite(.patientTimeouts) struct AddTests {

@@ -3,7 +3,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 @Suite(.serialized) struct `Following an old database` {

@@ -6,7 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 /// The first host and an old server during the move of `wiki`, which has one service and one directory.

@@ -3,7 +3,7 @@ import Planning
 import Synchronization
 import TestSupport
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 /// The move of `forum` with its database and one directory, between two real MariaDB servers and with real rsync.

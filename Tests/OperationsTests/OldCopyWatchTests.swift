@@ -4,6 +4,7 @@ import Platform
 import TestSupport
 import Testing
 
+@testable import Migration
 @testable import Operations
 
 @Suite(.serialized, .enabled(if: geteuid() == 0, "needs root"), .patientTimeouts) struct `The watch over an old copy` {

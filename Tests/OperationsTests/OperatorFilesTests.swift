@@ -1,5 +1,5 @@
+import Estate
 import Hosts
-import Import
 import Planning
 import TestSupport
 import Testing

@@ -8,7 +8,7 @@ import Systems
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 @Suite(.patientTimeouts) struct RehearsalTests {

@@ -4,7 +4,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 @Suite(.serialized, .enabled(if: geteuid() == 0, "needs root"), .patientTimeouts) struct `Data on the target of a move`

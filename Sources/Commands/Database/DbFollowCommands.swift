@@ -1,6 +1,6 @@
 import ArgumentParser
 import Estate
-import Import
+import Migration
 import Operations
 import Planning
 

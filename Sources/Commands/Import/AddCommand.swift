@@ -2,6 +2,7 @@ import ArgumentParser
 import Estate
 import Glibc
 import Import
+import Migration
 import Operations
 import Workspace
 

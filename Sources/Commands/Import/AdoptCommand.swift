@@ -2,7 +2,7 @@ import ArgumentParser
 import Escaping
 import Estate
 import Hosts
-import Import
+import Migration
 import Operations
 import Planning
 import Trust

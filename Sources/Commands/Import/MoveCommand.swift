@@ -1,5 +1,5 @@
 import ArgumentParser
-import Import
+import Migration
 import Operations
 
 struct MoveCommand: AsyncParsableCommand {

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Operations
+import Migration
 
 /// `trivet move-job`, started on the estate's first host by `trivet move` and `trivet db follow`.
 struct MoveJobCommand: AsyncParsableCommand {

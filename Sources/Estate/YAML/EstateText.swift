@@ -1,20 +1,10 @@
 import Escaping
-package import Estate
 
 /// Inserts entries into the text of an estate file, preserving its comments and formatting.
 package enum EstateText {
     /// Returns the estate file with a stack added, or nil if the file's layout does not allow the insertion.
     package static func adding(_ spec: StackSpec, to text: String) -> String? {
         adding(value(of: spec), at: ["stacks", spec.name], to: text)
-    }
-
-    /// Returns the estate file with a database added, or nil if the file's layout does not allow the insertion.
-    package static func adding(database: AddedDatabase, to text: String) -> String? {
-        var entry = YAMLValue.mapping([])
-        if database.user != database.name { entry["user"] = .text(database.user) }
-        entry["password"] = .secret(named: database.password.name)
-        if !database.extensions.isEmpty { entry["extensions"] = .texts(database.extensions) }
-        return adding(entry, at: database.path, to: text)
     }
 
     /// Returns the estate file with redirects under `edge.routes`, or nil if its layout does not allow the insertion.

@@ -210,3 +210,14 @@ package struct AddedDatabase: Sendable {
     /// The keys that lead to its entry in the estate file.
     package var path: [String] { [isPostgres ? "postgres" : "database", "databases", name] }
 }
+
+extension EstateText {
+    /// Returns the estate file with a database added, or nil if the file's layout does not allow the insertion.
+    package static func adding(database: AddedDatabase, to text: String) -> String? {
+        var entry = YAMLValue.mapping([])
+        if database.user != database.name { entry["user"] = .text(database.user) }
+        entry["password"] = .secret(named: database.password.name)
+        if !database.extensions.isEmpty { entry["extensions"] = .texts(database.extensions) }
+        return adding(entry, at: database.path, to: text)
+    }
+}

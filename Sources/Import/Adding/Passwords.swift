@@ -3,7 +3,7 @@ import Estate
 import FoundationEssentials
 
 /// Recognises secret variables by their names, and generates random values for them.
-enum Passwords {
+package enum Passwords {
     private static let ownSecrets: Set<String> = ["SECRET", "SALT", "SEED", "PASSPHRASE", "SECRETKEY", "JWTSECRET"]
     /// Words that mark a key or token as one that the application itself defines.
     private static let ownPurposes: Set<String> = [
@@ -45,13 +45,13 @@ enum Passwords {
         host.containsBytes(".") && !host.containsBytes("127.0.0.1") && !host.containsBytes("0.0.0.0")
     }
 
-    static func isPassword(_ variable: String) -> Bool {
+    package static func isPassword(_ variable: String) -> Bool {
         guard variable != "PWD", let last = words(variable).last else { return false }
         return ["PASS", "PW", "PWD"].contains(last)
             || ["PASSWORD", "PASSWD", "DBPASS"].contains { last.hasByteSuffix($0) }
     }
 
-    static func isSecret(_ variable: String) -> Bool {
+    package static func isSecret(_ variable: String) -> Bool {
         let last = words(variable).last ?? ""
         let isKey = last == "KEY" || last == "TOKEN" || (last == "BASE" && has(variable, anyOf: ["KEY"]))
         return (isKey || isPassword(variable) || ownSecrets.contains(last))

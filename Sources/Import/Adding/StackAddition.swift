@@ -126,7 +126,7 @@ package final class StackAddition {
     /// Adapts only the routes, ports and deploy settings of a stack whose variables are already set.
     ///
     /// - Parameter labelRules: the limits that proxies outside the stack put on its labelled sites.
-    init(
+    package init(
         fitting spec: StackSpec,
         secrets: [String: Secret],
         to estate: Estate,

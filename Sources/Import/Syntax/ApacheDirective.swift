@@ -1,28 +1,42 @@
 import Escaping
 
 /// A directive of Apache's configuration, or a section with the directives inside it.
-struct ApacheDirective: Equatable {
+package struct ApacheDirective: Equatable, Sendable {
     private static let maximumDepth = 32
 
     /// The name as it was written, without angle brackets.
-    var name: String
+    package var name: String
     /// The arguments as they were written, with their quotes.
-    var argumentText: String
+    package var argumentText: String
     /// The directives inside a section. It is nil for a simple directive.
-    var children: [ApacheDirective]?
-    var file = ""
-    var line: Int?
+    package var children: [ApacheDirective]?
+    package var file: String
+    package var line: Int?
+
+    package init(
+        name: String,
+        argumentText: String,
+        children: [ApacheDirective]?,
+        file: String = "",
+        line: Int? = nil
+    ) {
+        self.name = name
+        self.argumentText = argumentText
+        self.children = children
+        self.file = file
+        self.line = line
+    }
 
     /// The name in lower case, since Apache ignores its case.
-    var key: String { name.lowercased() }
+    package var key: String { name.lowercased() }
 
     /// Names the directive and its place for the operator. It omits the arguments, which may contain a secret.
-    var description: String {
+    package var description: String {
         "`\(name)`" + (file.isEmpty ? "" : " in \(file)") + (line.map { ", line \($0)," } ?? "")
     }
 
     /// The arguments without their quotes.
-    var arguments: [String] {
+    package var arguments: [String] {
         var words: [String] = []
         var rest = Array(argumentText.utf8)[...]
         while let first = rest.popFirst() {
@@ -40,7 +54,7 @@ struct ApacheDirective: Equatable {
     }
 
     /// The directive as lines of a configuration file.
-    var lines: [String] {
+    package var lines: [String] {
         let head = argumentText.isEmpty ? name : "\(name) \(argumentText)"
         guard let children else { return [head] }
         let body: [String] = children.flatMap(\.lines).map { "    " + $0 }
@@ -51,7 +65,7 @@ struct ApacheDirective: Equatable {
     /// resolved includes, variables, macros, `<IfModule>` and `<IfDefine>`.
     ///
     /// - Returns: no directives if the sections are nested too deeply.
-    static func parse(_ text: String, file: String = "") -> [ApacheDirective] {
+    package static func parse(_ text: String, file: String = "") -> [ApacheDirective] {
         let lines = SourceLine.all(in: text, file: file)
         var open = [ApacheDirective(name: "", argumentText: "", children: [])]
         func close() {
@@ -121,12 +135,12 @@ struct ApacheDirective: Equatable {
 
 extension [ApacheDirective] {
     /// The directives at every depth, in the order of the file.
-    var flattened: [ApacheDirective] { flatMap { [$0] + ($0.children?.flattened ?? []) } }
+    package var flattened: [ApacheDirective] { flatMap { [$0] + ($0.children?.flattened ?? []) } }
 
-    func named(_ keys: String...) -> [ApacheDirective] { filter { keys.contains($0.key) } }
+    package func named(_ keys: String...) -> [ApacheDirective] { filter { keys.contains($0.key) } }
 
     /// Replaces the directives at every depth. A directive is removed if `change` returns nil for it.
-    func rewritten(_ change: (ApacheDirective) -> ApacheDirective?) -> [ApacheDirective] {
+    package func rewritten(_ change: (ApacheDirective) -> ApacheDirective?) -> [ApacheDirective] {
         compactMap { directive in
             guard var changed = change(directive) else { return nil }
             changed.children = changed.children?.rewritten(change)

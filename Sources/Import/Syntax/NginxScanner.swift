@@ -1,6 +1,6 @@
 /// Splits one nginx configuration file into tokens, by the rules of nginx's `ngx_conf_read_token`.
-struct NginxScanner {
-    enum Token: Equatable {
+package struct NginxScanner {
+    package enum Token: Equatable {
         case word(String)
         case semicolon, open, close
         /// An unclosed quote, or a word that is not UTF-8.
@@ -9,11 +9,11 @@ struct NginxScanner {
 
     private let bytes: [UInt8]
     private var position = 0
-    private(set) var line = 1
+    package private(set) var line = 1
 
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
+    package init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-    mutating func next() -> Token? {
+    package mutating func next() -> Token? {
         while isAt(" \t\r\n#") {
             if isAt("#") { skip(to: "\n") } else { advance() }
         }

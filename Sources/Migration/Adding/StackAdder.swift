@@ -1,6 +1,7 @@
 import Escaping
 import Estate
 package import Import
+package import Operations
 import Planning
 import Trust
 import Workspace

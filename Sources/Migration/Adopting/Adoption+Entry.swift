@@ -1,4 +1,5 @@
 import Estate
+import Import
 
 extension Adoption {
     /// The migration report's entry for one application on the old server.

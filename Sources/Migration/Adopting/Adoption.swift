@@ -1,6 +1,7 @@
 import Escaping
 package import Estate
 import FoundationEssentials
+import Import
 
 /// Computes the files and secrets that import an old server's applications into an estate, without writing them.
 /// Applications that cannot be migrated appear only in the report.

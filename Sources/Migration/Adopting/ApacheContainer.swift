@@ -1,4 +1,5 @@
 import Estate
+import Import
 
 /// The configuration files and the start script of a container that runs one Apache site.
 ///

@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// Accounts for every directive that applies to a site.
 ///

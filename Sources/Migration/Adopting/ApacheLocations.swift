@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// Finds the URL paths that a site protects, aliases or redirects, so that the rehearsal can compare them.
 struct ApacheLocations {

@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 extension Application {
     /// Adds the service for a site that Apache serves from its own files.

@@ -2,6 +2,7 @@ import EngineTypes
 import Escaping
 import Estate
 import FoundationEssentials
+import Import
 
 /// Turns containers into a stack. Their own Compose files are used if they still match the running containers.
 /// Otherwise, a Compose file is generated.

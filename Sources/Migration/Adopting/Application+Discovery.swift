@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// Divides an old server into applications, each of which becomes one stack.
 extension Application {

@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 extension KnownSecrets {
     /// Collects the estate's secrets and every password that was found on the old server.

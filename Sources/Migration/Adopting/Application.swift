@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// An application on an old server that is being converted to a stack.
 struct Application {

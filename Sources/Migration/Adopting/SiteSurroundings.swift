@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// The things around a site on the old server that decide which directories belong to it.
 struct SiteSurroundings {

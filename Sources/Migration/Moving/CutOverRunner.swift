@@ -1,6 +1,5 @@
 import FoundationEssentials
 import Hosts
-import Import
 import Planning
 import Systems
 

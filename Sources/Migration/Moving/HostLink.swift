@@ -1,6 +1,5 @@
 import Escaping
 import Hosts
-import Import
 import Planning
 import Systems
 

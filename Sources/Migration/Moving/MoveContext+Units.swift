@@ -1,5 +1,4 @@
 import Hosts
-import Import
 import Planning
 
 extension MoveContext {

@@ -1,7 +1,6 @@
 import EngineTypes
 import Escaping
 import Hosts
-import Import
 import Planning
 import Systems
 import Timeouts

@@ -1,6 +1,5 @@
 import AgentAPI
 import Hosts
-import Import
 import Planning
 import Systems
 

@@ -1,6 +1,5 @@
 import FoundationEssentials
 import Hosts
-import Import
 import Planning
 
 /// The estate's memory of an application's move. It lies outside the link's directory, so that it outlasts `--finish`.

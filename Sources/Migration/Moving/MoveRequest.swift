@@ -1,4 +1,3 @@
-import Import
 import Planning
 
 /// The work that `trivet move-job` does on the estate's first host. It arrives as JSON on standard input. Both ends

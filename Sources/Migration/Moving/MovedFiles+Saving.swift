@@ -1,6 +1,6 @@
 import Escaping
 import FoundationEssentials
-import Import
+import Operations
 import Planning
 
 /// Finds and saves the files on a move's target that a copy would replace.

@@ -1,7 +1,6 @@
 import AgentAPI
 import Escaping
 import FoundationEssentials
-import Import
 import Planning
 import Systems
 

@@ -1,5 +1,4 @@
 import Escaping
-import Import
 import Planning
 
 /// Copies the images that exist only on the old server into the estate's registry.

@@ -1,4 +1,3 @@
-import Import
 import Planning
 
 /// Controls a migrating application on the old server, through the functions of `old.sh`.

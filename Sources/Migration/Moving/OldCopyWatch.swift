@@ -1,7 +1,6 @@
 import Escaping
 import FoundationEssentials
 import Hosts
-import Import
 import Planning
 import Platform
 

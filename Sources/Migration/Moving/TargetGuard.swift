@@ -1,5 +1,4 @@
 import Hosts
-import Import
 import Planning
 
 /// Keeps a move from copying over data that only its target has. See docs/internals/migration.md, "Data on the target".

@@ -3,7 +3,7 @@ import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
-import Import
+import Operations
 import Planning
 import Systems
 import Workspace

@@ -1,4 +1,5 @@
 import Escaping
+import Import
 
 /// Classifies directives by what they need from the server that they run on.
 extension ApacheDirective {

@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// The virtual hosts that serve one site, with the server-wide directives that they inherit.
 struct ApacheSite: Equatable {

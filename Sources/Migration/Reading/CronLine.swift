@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// A line of a crontab, or the command of a systemd unit in the same form.
 struct CronLine: Equatable {

@@ -1,4 +1,5 @@
 import Escaping
+import Import
 
 /// Recognises secrets in an old server's settings by their names and shapes.
 enum OldSecrets {

@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 import FoundationEssentials
-package import Import
+package import Operations
 import Planning
 import Systems
 import Trust

@@ -1,5 +1,5 @@
 import Estate
-package import Import
+package import Operations
 import Planning
 
 /// Checks, fixes and replicates the databases of a server that is being migrated.

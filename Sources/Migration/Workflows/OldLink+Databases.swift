@@ -1,4 +1,4 @@
-import Import
+import Operations
 import Planning
 
 extension OldLink {

@@ -2,7 +2,7 @@ import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
-import Import
+import Operations
 import Planning
 import Synchronization
 import Systems

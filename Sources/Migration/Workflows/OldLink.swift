@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 import Hosts
-import Import
+package import Operations
 import Planning
 import Systems
 import Workspace

@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 import Hosts
-package import Import
+package import Operations
 import Trust
 import Workspace
 

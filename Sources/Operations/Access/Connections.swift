@@ -36,8 +36,8 @@ package protocol OpenHosts: HostAccess {
 
 /// One host to which a connection is open.
 package struct OpenHost: Sendable {
-    let name: String
-    let hosts: any OpenHosts
+    package let name: String
+    package let hosts: any OpenHosts
 
     package init(_ name: String, of hosts: any OpenHosts) {
         self.name = name

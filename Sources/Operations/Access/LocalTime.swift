@@ -22,7 +22,7 @@ package enum LocalTime {
     }
 
     /// Returns the timestamped name under which a replaced database or volume is kept.
-    static func replaced(_ name: String, at date: Date) -> String {
+    package static func replaced(_ name: String, at date: Date) -> String {
         // Truncate the name, because a database name must fit into 64 characters together with the suffix.
         "\(name.prefix(36))_replaced_\(text(date).filter { $0 != ":" }.map { $0.isNumber ? "\($0)" : "_" }.joined())"
     }

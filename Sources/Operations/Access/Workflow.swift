@@ -23,7 +23,7 @@ package struct OperationContext: Sendable {
     }
 
     /// A copy of the context that skips confirmations, for a step that the operator has already approved.
-    var agreed: OperationContext {
+    package var agreed: OperationContext {
         var context = self
         context.dialogue.assumeYes = true
         return context
@@ -38,12 +38,12 @@ package protocol Workflow: Sendable {
 extension Workflow {
     package var workspace: Workspace { context.workspace }
     package var dialogue: any Dialogue { context.dialogue }
-    var connections: any Connections { context.connections }
-    var programs: any Programs { context.programs }
+    package var connections: any Connections { context.connections }
+    package var programs: any Programs { context.programs }
     var time: Stopwatch { context.time }
     var agents: EstateClient { EstateClient(context) }
 
-    func say(_ text: String) { dialogue.say(text) }
+    package func say(_ text: String) { dialogue.say(text) }
 
     /// Locks the reachable hosts, so that no other command changes the estate at the same time.
     ///

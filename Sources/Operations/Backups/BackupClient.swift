@@ -52,7 +52,7 @@ package struct BackupClient: Workflow {
         return design.stacks.first { $0.name == name }.map { StackData($0, in: design.estate) }
     }
 
-    func wish(_ items: [BackupItem]) async throws -> [HostBackups.BackupRequest] {
+    package func wish(_ items: [BackupItem]) async throws -> [HostBackups.BackupRequest] {
         try await agents.send(BackupsAPI.request, items, to: hosts(), within: 30)
     }
 

@@ -1,5 +1,4 @@
 import Estate
-import Import
 import Planning
 import Systems
 import Trust

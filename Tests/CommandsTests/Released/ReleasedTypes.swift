@@ -2,7 +2,6 @@ import EngineTypes
 import Engines
 import Estate
 import Hosts
-import Import
 import Lab
 import Planning
 import Platform
@@ -11,6 +10,7 @@ import Systems
 import Trust
 
 @testable import Commands
+@testable import Migration
 @testable import Operations
 
 /// The type behind each heading of the lists in `Tests/Released`.

@@ -9,7 +9,7 @@ import Trust
 import Workspace
 
 @testable import Commands
-@testable import Import
+@testable import Migration
 
 @Suite(.patientTimeouts) struct `Untrusted sources leave no secret in a plain file` {
     private typealias Machine = OperatorMachine

@@ -4,7 +4,7 @@ import Planning
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import Migration
 @testable import Operations
 
 /// Two real MariaDB servers with the database `forum`, one for each side of a move. Stand-ins replace SSH and systemd,

@@ -2,7 +2,7 @@ import Escaping
 import Estate
 
 /// Checks that a proxy which finds its sites in labels or variables has no rules of its own, which no label shows.
-enum LabelProxy {
+package enum LabelProxy {
     /// `docker-gen` writes the configuration of a separate nginx from a template.
     static let programs: Set<String> = ["traefik", "nginx-proxy", "caddy-docker-proxy", "docker-gen"]
 
@@ -20,7 +20,7 @@ enum LabelProxy {
     ]
 
     /// Whether the container is such a proxy, and may restrict access by settings of its own.
-    static func mayGuardAllSites(_ setup: ProxySetup) -> Bool {
+    package static func mayGuardAllSites(_ setup: ProxySetup) -> Bool {
         programs.contains(setup.program) && (try? check(setup)) == nil
     }
 

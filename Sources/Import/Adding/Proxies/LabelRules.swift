@@ -2,11 +2,16 @@ import Escaping
 import Estate
 
 /// The limits that the settings of label-reading proxies put on all labelled sites.
-struct LabelRules {
+package struct LabelRules: Sendable {
     /// Whether a proxy may restrict access in ways that the labels do not show.
-    var guardsAllSites = false
+    var guardsAllSites: Bool
     /// Whether Traefik ignores the services that lack `traefik.enable=true`.
-    var requiresEnableLabel = false
+    var requiresEnableLabel: Bool
+
+    package init(guardsAllSites: Bool = false, requiresEnableLabel: Bool = false) {
+        self.guardsAllSites = guardsAllSites
+        self.requiresEnableLabel = requiresEnableLabel
+    }
 
     /// Closes a site of the service with these labels, unless the proxy served it to everybody.
     func apply(to site: inout ForeignRoute, labels: [String: String]) {

@@ -1,9 +1,9 @@
 import Escaping
-import Estate
+package import Estate
 
 /// Everything that configures a proxy's container. Files have the paths at which the proxy would read them.
-struct ProxySetup {
-    enum Mount {
+package struct ProxySetup {
+    package enum Mount {
         case file(String)
         /// A directory of ``ProxySetup/source``.
         case directory(String)
@@ -25,16 +25,16 @@ struct ProxySetup {
     ]
 
     var image: String
-    var isBuilt = false
+    package var isBuilt = false
     /// The words of `entrypoint` and `command`.
     var arguments: [String] = []
-    var variables: [String: String] = [:]
+    package var variables: [String: String] = [:]
     /// The mounts by their paths in the container.
     private(set) var mounts: [String: Mount] = [:]
     var ports = PublishedPorts()
     var source = FileSource([String: String]())
 
-    init(image: String, entrypoint: YAMLValue?, command: YAMLValue?) {
+    package init(image: String, entrypoint: YAMLValue?, command: YAMLValue?) {
         self.image = image
         for value in [entrypoint, command] {
             let line: String = value?.text?.splitBytes(atAnyOf: "'").joined() ?? ""
@@ -49,7 +49,7 @@ struct ProxySetup {
         !isBuilt && Self.stockOwners.contains(Paths.components(of: image.bytes(before: "@")).dropLast().last ?? "")
     }
 
-    mutating func mount(_ content: Mount, at path: String) { mounts[Self.resolved(path, in: "/")] = content }
+    package mutating func mount(_ content: Mount, at path: String) { mounts[Self.resolved(path, in: "/")] = content }
 
     /// Returns an absolute path without `.`, `..` and repeated slashes.
     static func resolved(_ path: String, in directory: String) -> String {

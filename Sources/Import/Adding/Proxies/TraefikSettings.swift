@@ -2,7 +2,7 @@ import Escaping
 import Estate
 
 /// Checks the settings of Traefik in its command, its variables and its files.
-enum TraefikSettings {
+package enum TraefikSettings {
     private struct Setting {
         /// The components of the key, in lower case.
         var key: [String]
@@ -57,7 +57,7 @@ enum TraefikSettings {
 
     /// Whether the container is a Traefik that ignores services without `traefik.enable=true`. Settings that cannot
     /// be read fail ``check(_:)`` instead.
-    static func requiresEnableLabel(_ setup: ProxySetup) -> Bool {
+    package static func requiresEnableLabel(_ setup: ProxySetup) -> Bool {
         guard setup.program == "traefik", let all = try? allSettings(of: setup) else { return false }
         return all.contains { $0.key.last == "exposedbydefault" && !$0.value.isEmpty && !isTrue($0.value) }
     }

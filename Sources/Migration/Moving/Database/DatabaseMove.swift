@@ -1,6 +1,5 @@
 import Escaping
 import FoundationEssentials
-import Import
 import Planning
 
 /// The database steps of a move and of `trivet db follow`. See docs/internals/database.md, "Following an old database".

@@ -1,5 +1,4 @@
 import Escaping
-import Import
 import Planning
 
 /// The replication of one database to one side of a move. Its connection in MariaDB is named after the database.

@@ -1,5 +1,4 @@
 import Escaping
-import Import
 import Planning
 
 /// Pipes a dump of one database from the source of a move into its target.

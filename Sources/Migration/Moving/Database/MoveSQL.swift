@@ -1,5 +1,4 @@
 import Escaping
-import Import
 import Planning
 import Systems
 

@@ -1,6 +1,6 @@
 import Escaping
 import FoundationEssentials
-import Import
+import Operations
 import Planning
 
 /// Protects the database on a move's target while a dump replaces it.

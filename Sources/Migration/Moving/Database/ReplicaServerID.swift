@@ -1,4 +1,3 @@
-import Import
 import Planning
 
 /// Gives the estate's replica a server ID of its own while it follows a Galera cluster.

@@ -1,6 +1,5 @@
 import Escaping
 import FoundationEssentials
-import Import
 import Planning
 
 /// The SSH tunnel through which a replica reaches the database server of the other side.

@@ -1,5 +1,4 @@
 import Escaping
-import Import
 import Planning
 
 /// The checksums of one database, by table name. A missing table has none.

@@ -1,4 +1,3 @@
-import Import
 import Planning
 import Systems
 

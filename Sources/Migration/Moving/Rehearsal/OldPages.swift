@@ -1,6 +1,5 @@
 import Escaping
 import Estate
-import Import
 import Planning
 
 /// Requests an application's pages on the old server. The requests start on that server, so they need no open port

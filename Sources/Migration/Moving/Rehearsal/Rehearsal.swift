@@ -1,6 +1,5 @@
 import Engines
 import Hosts
-import Import
 import Planning
 import Systems
 

@@ -1,7 +1,6 @@
 import Engines
 import Escaping
 import Estate
-import Import
 import Planning
 import Systems
 

@@ -1,6 +1,5 @@
 import Escaping
 import Estate
-import Import
 import Planning
 import Systems
 

@@ -1,7 +1,6 @@
 import Escaping
 import Glibc
 import Hosts
-import Import
 import Planning
 import Systems
 

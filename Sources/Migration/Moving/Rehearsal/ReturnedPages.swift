@@ -1,6 +1,5 @@
 import Escaping
 import Estate
-import Import
 import Planning
 
 /// Checks that an application works on the old server, before a move back lets visitors in.

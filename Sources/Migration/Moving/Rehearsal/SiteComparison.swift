@@ -1,5 +1,4 @@
 import Estate
-import Import
 
 /// Sends each request to the throwaway copy and then, if that was harmless, to the old server.
 struct SiteComparison {

@@ -1,5 +1,6 @@
 import Escaping
 import Estate
+import Import
 
 /// The output of `nginx -T` as one tree, in which each `include` is replaced by the files that it names.
 struct NginxConfiguration {
