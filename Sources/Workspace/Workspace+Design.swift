@@ -35,15 +35,16 @@ extension Workspace {
         var design = Design(
             estate: estate,
             stacks: pinningLastImages(StackSharing.link(checked.stacks)),
-            certificates: try authority.certificates(for: estate),
-            logins: Logins.configuration(estate.registries, secrets: secrets),
-            passwords: passwords(of: estate, secrets),
-            files: named,
-            directory: estate.backup == nil ? [:] : await filesToBackUp(with: read.texts, of: checked.stacks, secrets),
-            cloudflare: estate.edge.cloudflare.map { cloudflare($0, secrets) },
-            selection: selection
+            certificates: try authority.certificates(for: estate)
         )
-        design.recoveredData = recoveredData
+        design.logins = Logins.configuration(estate.registries, secrets: secrets)
+        design.passwords = passwords(of: estate, secrets)
+        design.files = named
+        if estate.backup != nil {
+            design.directory = await filesToBackUp(with: read.texts, of: checked.stacks, secrets)
+        }
+        design.selection = selection
+        design.observed.recoveredData = recoveredData
         design.ingressWarnings = checked.notes.filter(\.keepsVisitorsOut)
         design.stackWarnings = checked.stackWarnings
         let loginDigests: [String: String] = estate.registries.reduce(into: [:]) { digests, login in
@@ -51,9 +52,10 @@ extension Workspace {
         }
         for index in design.stacks.indices { design.stacks[index].loginDigests = loginDigests }
         if let acme = estate.edge.acme, acme.managesRecords, let dns = acme.dns {
-            design.dnsProvider = dns.provider.client(token: secrets[dns.secretName]?.reveal() ?? "")
+            design.services.dnsProvider = dns.provider.client(token: secrets[dns.secretName]?.reveal() ?? "")
         }
-        design.localDirectories = CheckoutDirectories(self)
+        design.services.cloudflare = estate.edge.cloudflare.map { cloudflare($0, secrets) }
+        design.services.localDirectories = CheckoutDirectories(self)
         return design
     }
 

@@ -11,8 +11,7 @@ struct SurveyTests {
         let intent = Design(
             estate: Estate(name: "tern", hosts: []),
             stacks: [],
-            certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret("")),
-            logins: nil
+            certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret(""))
         )
         let survey = try await Survey.make(intent, hosts: FakeHosts([], failures: [gone]))
         #expect(survey.plan == Plan(estate: "tern", steps: [], unseen: [gone]))

@@ -52,7 +52,7 @@ import Testing
             keepRemovedDays: 3,
             volumes: ["forum_data": .init(exclusive: false)]
         )
-        design.configs = ["a": known]
+        design.observed.volumeConfigs = ["a": known]
         var wanted = known
         wanted.volumes["site_pages"] = .init(quota: 5)
         let hosts = design.estate.hosts

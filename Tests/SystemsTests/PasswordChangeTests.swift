@@ -42,7 +42,7 @@ import Testing
         var design = Fixtures.design(try #require(EstateReader.read(text, file: "trivet.yaml").value))
         design.stacks = [Self.stack]
         design.passwords = ["site-db": Secret("new")]
-        design.routerPasswords = routers.mapValues { ["site": $0.map { Secret($0) }] }
+        design.observed.routerPasswords = routers.mapValues { ["site": $0.map { Secret($0) }] }
         return design
     }
 

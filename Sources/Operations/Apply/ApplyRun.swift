@@ -106,7 +106,7 @@ struct ApplyRun: Workflow {
         var intent = intent
         for index in intent.stacks.indices { intent.stacks[index].timeout = timeout }
         let builder = StackBuilder(context: context, design: intent)
-        intent.buildImage = { try await builder.build($0, within: $1) }
+        intent.services.buildImage = { try await builder.build($0, within: $1) }
         var survey = try await Survey.make(intent, hosts: hosts, leaderTimeout: .seconds(60))
         try review(survey.plan)
         let standing = try await reading

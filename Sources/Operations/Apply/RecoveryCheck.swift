@@ -9,7 +9,9 @@ import Workspace
 enum RecoveryCheck {
     /// Returns an error if the design deploys a stack for the first time whose data has not been restored.
     static func refusal(of design: Design, _ hosts: any HostAccess) async -> Failure? {
-        guard !design.recoveredData.isEmpty, design.selection.hasEstate, design.selection.has(StacksSystem.name) else {
+        guard !design.observed.recoveredData.isEmpty, design.selection.hasEstate,
+            design.selection.has(StacksSystem.name)
+        else {
             return nil
         }
         var missing = awaitedData(of: design.stacks, in: design)
@@ -35,13 +37,15 @@ enum RecoveryCheck {
         var used: Set<BackupItem> = []
         for stack in stacks {
             let names: [String] = stack.services.map { "\(stack.name)_\($0.name)" }
-            used.formUnion(design.recoveredData.filter { names.contains(ImageVolume.owner(of: $0.volume) ?? "") })
+            used.formUnion(
+                design.observed.recoveredData.filter { names.contains(ImageVolume.owner(of: $0.volume) ?? "") }
+            )
             let volumes: [String] = stack.mountedVolumes + stack.ownAndBorrowedVolumes.map(\.name)
             used.formUnion(volumes.map { BackupItem(.volume, $0) })
             used.formUnion(HostData.all(of: stack).map(\.item))
             used.formUnion(stack.databases(in: design.estate))
             if design.estate.registry != nil { used.insert(BackupItem(.registry)) }
         }
-        return used.intersection(design.recoveredData).sorted()
+        return used.intersection(design.observed.recoveredData).sorted()
     }
 }

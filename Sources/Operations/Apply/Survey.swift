@@ -24,7 +24,7 @@ package struct Survey: Sendable {
         let hosts = CommandResultCache(hosts)
         let known = hosts.reachable.compactMap { host in hosts.facts(of: host).map { (host, $0) } }
         var seen = intent
-        seen.facts = Dictionary(uniqueKeysWithValues: known)
+        seen.observed.facts = Dictionary(uniqueKeysWithValues: known)
         let renames = HostRenames(seen).obstacles
         guard renames.isEmpty else {
             // Return only the errors about renaming, because any planned step or advice would use the wrong names.
@@ -32,9 +32,9 @@ package struct Survey: Sendable {
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
         seen.stacks = SecurityOptionCheck.stacks(fitting: seen)
-        seen.configs = await configs(intent, hosts)
-        seen.routerPasswords = await PasswordChange.read(from: hosts, of: intent.estate)
-        seen.postgresPasswords = await PostgresPasswords.read(from: hosts, of: intent.estate)
+        seen.observed.volumeConfigs = await configs(intent, hosts)
+        seen.observed.routerPasswords = await PasswordChange.read(from: hosts, of: intent.estate)
+        seen.observed.postgresPasswords = await PostgresPasswords.read(from: hosts, of: intent.estate)
         if intent.selection.hasEstate, intent.selection.has(StacksSystem.name), let seeding = VolumeSeeding(seen) {
             seen.stacks = await seeding.stacksWithRevisions(hosts)
         }

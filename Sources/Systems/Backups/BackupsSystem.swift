@@ -33,7 +33,7 @@ package enum BackupsSystem: System {
         let inner: [String] = HostData.innerPaths(of: design.stacks, without: values.without)
         values.innerPaths = inner.isEmpty ? nil : inner
         // The apply that deploys the stacks ends the recovery, and must leave nothing for the next plan to change.
-        let awaited: [String] = hostData.filter { design.recoveredData.contains($0.item) }.map(\.source)
+        let awaited: [String] = hostData.filter { design.observed.recoveredData.contains($0.item) }.map(\.source)
         values.awaitedData = awaited.isEmpty || design.selection.has(StacksSystem.name) ? nil : awaited
         var files = [
             File(settings, SealedText(values.text)),

@@ -8,7 +8,7 @@ package enum DNSSystem: System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {
         // Visitors must not be sent to services that have not been deployed, as during a recovery.
         guard !design.selection.skip.contains(StacksSystem.name) else { return nil }
-        guard let hosts = HostRecords(design), let provider = design.dnsProvider else { return nil }
+        guard let hosts = HostRecords(design), let provider = design.services.dnsProvider else { return nil }
         let estate = design.estate
         let goal = RecordGoal(
             estate: estate.name,

@@ -16,7 +16,7 @@ package struct PasswordChange: Sendable {
     /// Returns the user's old passwords that the host's router must still accept. A new host takes them from the other
     /// hosts, because tasks with an old password may move there.
     func previousPasswords(of user: DatabaseUser, on host: String) -> [Secret] {
-        let all = design.routerPasswords
+        let all = design.observed.routerPasswords
         let routers = all[host].map { [$0] } ?? all.sorted { $0.key < $1.key }.map(\.value)
         return routers.flatMap { $0[user.name] ?? [] }.reduce(into: []) { previous, password in
             if password != design.password(of: user), !previous.contains(password) { previous.append(password) }
@@ -25,14 +25,16 @@ package struct PasswordChange: Sendable {
 
     /// The users for which some router still accepts an old password.
     var changingUsers: [DatabaseUser] {
-        users.filter { user in design.routerPasswords.keys.contains { !previousPasswords(of: user, on: $0).isEmpty } }
+        users.filter { user in
+            design.observed.routerPasswords.keys.contains { !previousPasswords(of: user, on: $0).isEmpty }
+        }
     }
 
     /// Returns errors if the plan would put a new database password into use before every database router accepts it.
     package func obstacles(to plan: Plan) -> [Failure] {
         changingUsers.compactMap { user in
             let password = design.password(of: user)
-            let unaware = design.routerPasswords.filter { host, accepted in
+            let unaware = design.observed.routerPasswords.filter { host, accepted in
                 accepted[user.name]?.contains(password) == false
                     && !plan.steps.contains { $0.host == host && $0.resource.name == RouterSystem.path }
             }
@@ -71,7 +73,7 @@ extension PasswordChange {
         var users: [User]
     }
 
-    /// Reads the passwords that each host's router accepts, for ``Design/routerPasswords``.
+    /// Reads the passwords that each host's router accepts, for ``Design/Observed/routerPasswords``.
     package static func read(from hosts: any HostAccess, of estate: Estate) async -> [String: [String: [Secret]]] {
         guard estate.database != nil else { return [:] }
         return await hosts.each { host in

@@ -51,7 +51,7 @@ struct PasswordRetirement: CleanupStep {
         var now = design
         // Keep the last known passwords of an unreadable router, so that the step still tries to update it and reports
         // the failure.
-        now.routerPasswords.merge(await PasswordChange.read(from: hosts, of: design.estate)) { $1 }
+        now.observed.routerPasswords.merge(await PasswordChange.read(from: hosts, of: design.estate)) { $1 }
         let change = PasswordChange(now)
         let accounts = await database.contents?.accounts ?? []
         let unchanged = users.filter { user in
@@ -87,7 +87,7 @@ struct PasswordRetirement: CleanupStep {
     /// Rewrites and reloads each router's settings. If it is interrupted in between, the next plan includes the reload.
     func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         var final = design
-        final.routerPasswords = [:]
+        final.observed.routerPasswords = [:]
         for host in design.estate.hosts where state.routers.contains(host.name) {
             let file = RouterSystem.settingsFile(for: host, in: final, spec)
             let system = RouterSystem.name

@@ -48,7 +48,7 @@ package struct NestedVolumeCheck: Sendable {
         if design.estate.storage.engine == .ceph { holders = Array(holders.prefix(1)) }
         let path = ListedPath.escape(Array(place.utf8))
         var local: FileListing = [:]
-        if let seed = volume.seed, let directories = design.localDirectories {
+        if let seed = volume.seed, let directories = design.services.localDirectories {
             local = try await directories.list(seed).files.filter { Paths.isWithin($0.key, path) }
         }
         let request = VolumeFilesRequest.unmatched(volume: volume.name, place: path, inner: inner, local: local)

@@ -45,7 +45,7 @@ package struct VolumeSeeding: ClusterStep {
         let volumes: [DeployableVolume] = design.stacks.flatMap(\.ownAndBorrowedVolumes).filter {
             ($0.seed != nil || $0.isReadOnly == true || $0.nested != nil) && seen.insert($0.name).inserted
         }
-        guard !volumes.isEmpty, let local = design.localDirectories else { return nil }
+        guard !volumes.isEmpty, let local = design.services.localDirectories else { return nil }
         self.design = design
         self.local = local
         self.volumes = volumes

@@ -10,7 +10,7 @@ package struct PostgresPasswords: Sendable {
 
     package init(_ design: Design) { self.design = design }
 
-    /// Reads the passwords that each host's router accepts, for ``Design/postgresPasswords``.
+    /// Reads the passwords that each host's router accepts, for ``Design/Observed/postgresPasswords``.
     package static func read(from hosts: any HostAccess, of estate: Estate) async -> [String: [String: [Secret]]] {
         guard estate.postgres != nil else { return [:] }
         return await hosts.each { host in
@@ -22,7 +22,7 @@ package struct PostgresPasswords: Sendable {
 
     /// Returns the user's password, followed by the old ones that any router still accepts.
     func accepted(of user: PostgresSpec.User) -> [Secret] {
-        let known = design.postgresPasswords.sorted { $0.key < $1.key }.flatMap { $0.value[user.name] ?? [] }
+        let known = design.observed.postgresPasswords.sorted { $0.key < $1.key }.flatMap { $0.value[user.name] ?? [] }
         return known.reduce(into: [design.passwords[user.password.name] ?? Secret("")]) { all, password in
             if !all.contains(password) { all.append(password) }
         }
@@ -57,7 +57,7 @@ package struct PostgresPasswords: Sendable {
     /// Returns errors if the plan would give a stack a new password that not every router accepts.
     private func earlyDeployments(in plan: Plan) -> [Failure] {
         changingUsers.compactMap { user in
-            let unaware = design.postgresPasswords.filter { host, known in
+            let unaware = design.observed.postgresPasswords.filter { host, known in
                 known[user.name]?.contains(accepted(of: user)[0]) == false
                     && !plan.steps.contains { $0.host == host && $0.resource.name == PostgresRouterSystem.path }
             }
@@ -112,7 +112,7 @@ struct PostgresPasswordRetirement: CleanupStep {
     func observe(_ hosts: any HostAccess) async -> State {
         async let tasks = OutdatedTasks.read(from: hosts, for: design)
         var now = design
-        now.postgresPasswords.merge(await PostgresPasswords.read(from: hosts, of: design.estate)) { $1 }
+        now.observed.postgresPasswords.merge(await PostgresPasswords.read(from: hosts, of: design.estate)) { $1 }
         return State(hasOldPasswords: !PostgresPasswords(now).changingUsers.isEmpty, tasks: await tasks)
     }
 
@@ -133,7 +133,7 @@ struct PostgresPasswordRetirement: CleanupStep {
 
     func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         var final = design
-        final.postgresPasswords = [:]
+        final.observed.postgresPasswords = [:]
         for host in design.estate.hosts where work.hosts.reachable.contains(host.name) {
             let changes: [(Resource, Change)] = [
                 (.file(PostgresRouterSystem.settingsFile(in: final, spec)), Change(.change, "change")),

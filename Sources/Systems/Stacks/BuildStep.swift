@@ -64,6 +64,6 @@ package struct BuildStep: ClusterStep {
     }
 
     package func perform(_ action: Action, _ state: [String]?, _ work: StepContext) async throws {
-        try await design.buildImage?(action.build, work)
+        try await design.services.buildImage?(action.build, work)
     }
 }

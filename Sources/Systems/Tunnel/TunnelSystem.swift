@@ -38,7 +38,7 @@ package enum TunnelSystem: System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { step(in: design) }
 
     static func step(in design: Design) -> TunnelStep? {
-        guard let spec = design.estate.edge.cloudflare, let api = design.cloudflare else { return nil }
+        guard let spec = design.estate.edge.cloudflare, let api = design.services.cloudflare else { return nil }
         let estate = design.estate
         var goal = TunnelGoal(
             estate: estate.name,

@@ -27,7 +27,7 @@ package enum VolumeDriver {
     /// Returns the host's volume configuration. It is nil when a single stack is deployed and the host's current
     /// configuration is unknown, because overwriting it would drop the other stacks' volumes.
     private static func config(for host: Host, in design: Design) -> VolumeConfig? {
-        guard let configs = design.configs else {
+        guard let configs = design.observed.volumeConfigs else {
             return VolumeConfig(estate: design.estate, stacks: design.stacks)
         }
         return configs[host.name]?.adopting(design.stacks)

@@ -62,7 +62,7 @@ struct MountedSite: HostAccess, LocalDirectories {
             stacks: checked.stacks,
             certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret(""))
         )
-        design.localDirectories = self
+        design.services.localDirectories = self
         return design
     }
 
