@@ -74,12 +74,4 @@ package struct PasskeyResponse: Decodable, Sendable {
     package var proof: String
     /// The invitation link that authorises a new passkey. It is empty for a login.
     package var link: String
-
-    package init(id: String, client: String, authenticator: String, proof: String, link: String) {
-        self.id = id
-        self.client = client
-        self.authenticator = authenticator
-        self.proof = proof
-        self.link = link
-    }
 }

@@ -19,10 +19,7 @@ package struct ContainerChangeNotice: Codable, Sendable, Equatable {
     /// The tasks that have just become healthy. Older agents omit this field.
     package var healthy: [HealthyTask]?
 
-    package init(gone: [String], healthy: [HealthyTask]? = nil) {
-        self.gone = gone
-        self.healthy = healthy
-    }
+    package init(gone: [String]) { self.gone = gone }
 }
 
 /// A task whose container has passed its health check.

@@ -55,10 +55,7 @@ extension ContainerStatus {
 package struct EstateContainers: Sendable, Equatable, Codable {
     package var containers: [ContainerStatus]
     /// The error of each host that did not respond, by host name.
-    package var missing: [String: String]
+    package var missing: [String: String] = [:]
 
-    package init(containers: [ContainerStatus], missing: [String: String] = [:]) {
-        self.containers = containers
-        self.missing = missing
-    }
+    package init(containers: [ContainerStatus]) { self.containers = containers }
 }

@@ -74,12 +74,9 @@ package struct JournalNote: Sendable, Equatable, Codable {
 package struct EstateEvents: Sendable, Equatable, Codable {
     package var events: [JournalEntry]
     /// The error of each host that did not respond, by host name.
-    package var missing: [String: String]
+    package var missing: [String: String] = [:]
 
-    package init(events: [JournalEntry], missing: [String: String] = [:]) {
-        self.events = events
-        self.missing = missing
-    }
+    package init(events: [JournalEntry]) { self.events = events }
 
     /// Keeps one event for each apply, which every host records. The events must be sorted by time.
     package mutating func removeCopies() {

@@ -6,15 +6,11 @@ package struct SpaceRules: Sendable, Equatable, Codable {
     package static let standard = SpaceRules()
 
     /// The fraction of disk usage at which the agent starts pruning unused data.
-    package var tidyAt: Double
+    package var tidyAt = 0.8
     /// The fraction of disk usage at which deployments are refused.
-    package var refuseAt: Double
+    package var refuseAt = 0.92
     /// The seconds for which an image is kept after it first appeared or was last used, in case it is about to run.
-    package var grace: Int
+    package var grace = 1800
 
-    package init(tidyAt: Double = 0.8, refuseAt: Double = 0.92, grace: Int = 1800) {
-        self.tidyAt = tidyAt
-        self.refuseAt = refuseAt
-        self.grace = grace
-    }
+    package init() {}
 }

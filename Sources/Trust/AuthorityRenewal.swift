@@ -14,12 +14,6 @@ package struct AuthorityRenewal: Sendable, Equatable {
         case trustNext, signByNext, distrustOld, finish
     }
 
-    package init(isBegun: Bool, isSigning: Bool, isAlone: Bool) {
-        self.isBegun = isBegun
-        self.isSigning = isSigning
-        self.isAlone = isAlone
-    }
-
     package var step: Step {
         if !isBegun { return .trustNext }
         if !isSigning { return .signByNext }

@@ -1,10 +1,10 @@
 import Engines
 import FoundationEssentials
 import Planning
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 /// What `trivet alerts` says, a moment after something has changed.
 struct AlertsReportTests {

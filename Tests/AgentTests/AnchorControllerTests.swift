@@ -1,9 +1,9 @@
-import Engines
 import Foundation
 import Systems
 import Testing
 
 @testable import Agent
+@testable import Engines
 
 struct AnchorControllerTests {
     private func service(on networks: [String], mode: String = "Replicated", label: String = "trivet.estate") throws

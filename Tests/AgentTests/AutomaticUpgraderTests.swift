@@ -2,11 +2,11 @@ import EngineTypes
 import FoundationEssentials
 import Planning
 import Platform
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.recordedCommands) struct AutomaticUpgraderTests {
     /// The status says that an update waits; what APT says is a test's.

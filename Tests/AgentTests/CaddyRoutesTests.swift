@@ -1,9 +1,10 @@
 import Estate
 import Hosts
 import Planning
-import Systems
 import TestSupport
 import Testing
+
+@testable import Systems
 
 /// The Caddy programs of this machine's Debian release and of the other supported one.
 enum DebianCaddy {

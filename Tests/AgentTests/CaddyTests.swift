@@ -1,7 +1,8 @@
 import Estate
 import Foundation
-import Systems
 import Testing
+
+@testable import Systems
 
 struct CaddyTests {
     static let table = RoutingTable(routes: [

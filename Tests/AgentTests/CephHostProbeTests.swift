@@ -1,9 +1,9 @@
 import Hosts
 import Planning
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 struct CephHostProbeTests {
     @Test func `a host reports its daemons and only the fingerprints of its keys`() async throws {

@@ -1,11 +1,11 @@
 import Engines
 import Foundation
 import Planning
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock, .recordedCommands) struct CephMonitorWatchdogTests {
     private struct Monitor: CephMonitorProbe {

@@ -1,9 +1,9 @@
 import AgentAPI
 import Foundation
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 struct CertificateTests {
     @Test func `the latest ACME error is reported for each name`() {

@@ -2,10 +2,10 @@ import Engines
 import Logging
 import Planning
 import Synchronization
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite struct `Failed actions of the agent` {
     private final class Lines: Sendable {

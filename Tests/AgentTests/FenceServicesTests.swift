@@ -5,11 +5,11 @@ import Foundation
 import Logging
 import Planning
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 final class RecordedUnit: MountUnit {
     private let taken = Mutex<[String]>([])

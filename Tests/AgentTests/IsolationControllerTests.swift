@@ -1,9 +1,9 @@
 import Planning
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock, .recordedCommands) struct IsolationControllerTests {
     private static let thirdOfThreeHosts = AgentSettings(

@@ -1,7 +1,6 @@
 import AsyncHTTPClient
 import Engines
 import Escaping
-import Estate
 import Foundation
 import HTTPTypes
 import Hummingbird
@@ -14,6 +13,7 @@ import Testing
 
 @testable import Agent
 @testable import Console
+@testable import Estate
 
 /// The console's real routes, connected to the agent's real handlers over a Unix socket.
 @Suite(.testClock) struct LoginServerTests {

@@ -1,4 +1,3 @@
-import AgentAPI
 import Crypto
 import Estate
 import Foundation
@@ -8,6 +7,7 @@ import Testing
 import Timeouts
 
 @testable import Agent
+@testable import AgentAPI
 
 /// People and their passkeys, as a browser and its authenticator would speak for them.
 @Suite(.testClock) struct LoginSessionsTests {

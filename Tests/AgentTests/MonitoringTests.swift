@@ -1,13 +1,13 @@
 import Engines
-import Estate
 import Foundation
 import Planning
-import Systems
 import TestSupport
 import Testing
 import Timeouts
 
 @testable import Agent
+@testable import Estate
+@testable import Systems
 
 @Suite(.testClock) struct MonitoringTests {
     @Test(arguments: [

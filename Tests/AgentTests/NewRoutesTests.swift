@@ -1,8 +1,8 @@
-import Systems
 import Testing
 import Timeouts
 
 @testable import Agent
+@testable import Systems
 
 struct NewRoutesTests {
     @Test func `a new route has no events until it has served for ten seconds`() {

@@ -1,10 +1,10 @@
-import Estate
 import Foundation
 import Hosts
 import Planning
 import TestSupport
 import Testing
 
+@testable import Estate
 @testable import Systems
 
 /// Alertmanager itself, with the file that hosts get, and a Telegram that refuses.

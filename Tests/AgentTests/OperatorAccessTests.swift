@@ -1,9 +1,9 @@
 import Escaping
 import Estate
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite struct `An operator's link` {
     private static func access(at now: Int = 0, key: String = "key") -> OperatorAccess {

@@ -1,10 +1,10 @@
 import Engines
 import FoundationEssentials
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.patientTimeouts) struct PortCacheTests {
     static func view(ports: [SwarmView.Task.Port]) -> SwarmView {

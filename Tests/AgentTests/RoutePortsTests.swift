@@ -2,10 +2,10 @@ import EngineTypes
 import FoundationEssentials
 import NIOCore
 import NIOPosix
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 struct RoutePortsTests {
     /// Returns the closed routes of a service whose only running task is `new`.

@@ -2,12 +2,12 @@ import Engines
 import Foundation
 import Platform
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 import Timeouts
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock) struct RoutingTableControllerTests {
     static let nodes = #"""

@@ -1,6 +1,7 @@
 import FoundationEssentials
-import Systems
 import Testing
+
+@testable import Systems
 
 struct RoutingTableTests {
     static let view = SwarmView(

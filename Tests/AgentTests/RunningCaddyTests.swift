@@ -2,9 +2,10 @@ import Engines
 import Foundation
 import Hosts
 import Planning
-import Systems
 import TestSupport
 import Testing
+
+@testable import Systems
 
 @Suite(
     .enabled(if: HostFile.exists("\(Project.root)/.build/tools/usr/bin/caddy"), "scripts/test fetches caddy"),

@@ -3,11 +3,11 @@ import Engines
 import Foundation
 import Hosts
 import Planning
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 /// What the certificate of one host is good for at the others.
 @Suite(.patientTimeouts) struct SenderTests {

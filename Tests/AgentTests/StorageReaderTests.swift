@@ -3,11 +3,11 @@ import Estate
 import Foundation
 import Platform
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock) struct StorageReaderTests {
     /// Answers as the real one did, by the words of the command.

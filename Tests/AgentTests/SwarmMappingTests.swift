@@ -1,9 +1,9 @@
 import Engines
 import Foundation
-import Systems
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 /// Docker's own values in Trivet's.
 struct SwarmMappingTests {

@@ -1,11 +1,11 @@
 import FoundationEssentials
 import NIOCore
 import NIOPosix
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock) struct UpstreamCheckTests {
     private let check = UpstreamCheck(deadline: TimeAmount(PatientTime.limit), bridgeAddress: { nil })

@@ -3,11 +3,11 @@ import Foundation
 import Logging
 import ServiceLifecycle
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Systems
 
 @Suite(.testClock) struct WatcherTests {
     static let settings = AgentSettings(estate: "home", host: "kestrel", address: "10.0.0.1", peers: [], edgePort: 80)

@@ -1,7 +1,7 @@
-import Systems
 import Testing
 
 @testable import Commands
+@testable import Systems
 
 @Suite struct SessionsTextTests {
     private static let found = EstateSessions(

@@ -1,5 +1,6 @@
-import Estate
 import Testing
+
+@testable import Estate
 
 struct DNSChallengeReadingTests {
     static func text(_ acme: String, route: String = "*.try.weather.example") -> String {

@@ -1,6 +1,7 @@
-import Lab
 import Planning
 import Testing
+
+@testable import Lab
 
 @Suite struct BootTests {
     private let host = LabHost(name: "kestrel", place: 1, network: LabNetwork(number: 3))

@@ -1,7 +1,8 @@
 import Estate
-import Lab
 import Planning
 import Testing
+
+@testable import Lab
 
 @Suite struct LabNetworkTests {
     private let addresses = """

@@ -1,8 +1,9 @@
 import Estate
 import FoundationEssentials
-import Lab
 import Planning
 import Testing
+
+@testable import Lab
 
 @Suite struct VirtualMachineTests {
     private let system = BaseSystem(release: .trixie, kind: .prepared)

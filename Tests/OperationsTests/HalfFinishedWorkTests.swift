@@ -1,5 +1,4 @@
 import EngineTypes
-import Estate
 import FoundationEssentials
 import Hosts
 import Planning
@@ -8,6 +7,7 @@ import TestSupport
 import Testing
 import Workspace
 
+@testable import Estate
 @testable import Operations
 
 @Suite struct `Deploying a recovered estate` {

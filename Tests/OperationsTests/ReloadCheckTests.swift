@@ -1,9 +1,9 @@
 import Estate
 import Planning
-import Systems
 import Testing
 
 @testable import Operations
+@testable import Systems
 
 struct ReloadCheckTests {
     @Test(arguments: [["chat.example"], ["chat.example", "new.example"], []])

@@ -1,13 +1,13 @@
 import Engines
-import Estate
 import Foundation
 import Planning
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 
+@testable import Estate
 @testable import Operations
+@testable import Systems
 
 /// Hosts that keep what they are given, and whose connectors connect at once.
 private final class ConnectorHosts: HostAccess {

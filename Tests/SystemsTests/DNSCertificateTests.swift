@@ -1,7 +1,7 @@
-import Estate
 import Planning
 import Testing
 
+@testable import Estate
 @testable import Systems
 
 struct DNSCertificateTests {

@@ -2,8 +2,9 @@ import EngineTypes
 import Foundation
 import Planning
 import Synchronization
-import Systems
 import Testing
+
+@testable import Systems
 
 /// Three members, of which `a` has dropped out of the cluster since it was observed.
 private final class Members: HostAccess {

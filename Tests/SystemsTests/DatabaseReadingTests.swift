@@ -2,8 +2,9 @@ import Estate
 import Planning
 import Platform
 import RouterProtocol
-import Systems
 import Testing
+
+@testable import Systems
 
 @Suite struct `What a server holds` {
     static let output = """

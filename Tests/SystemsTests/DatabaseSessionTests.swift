@@ -1,5 +1,6 @@
-import Systems
 import Testing
+
+@testable import Systems
 
 @Suite struct EstateSessionsTests {
     @Test func `sessions are sorted by longest statement, then open transactions, then idle ones`() {

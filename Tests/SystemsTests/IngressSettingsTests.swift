@@ -1,7 +1,8 @@
-import Estate
 import FoundationEssentials
-import Systems
 import Testing
+
+@testable import Estate
+@testable import Systems
 
 @Suite struct IngressSettingsTests {
     static let hosts = ["osprey", "kestrel", "merlin"]

@@ -1,7 +1,8 @@
 import Planning
-import Systems
 import TestSupport
 import Testing
+
+@testable import Systems
 
 extension SwarmSample {
     var listing: SwarmListing {

@@ -1,7 +1,8 @@
 import Planning
 import Platform
-import Systems
 import Testing
+
+@testable import Systems
 
 @Suite struct `A slow database` {
     private static let alter = SlowStatement("ALTER TABLE big MODIFY n BIGINT", database: "stats", seconds: 26)

@@ -1,6 +1,7 @@
 import Planning
-import Systems
 import Testing
+
+@testable import Systems
 
 @Suite struct SwarmFormationTests {
     static let goal = SwarmSystem.swarm(of: Fixtures.estate(hosts: 3))

@@ -1,7 +1,8 @@
-import Estate
 import Foundation
 import Systems
 import Testing
+
+@testable import Estate
 
 @Suite struct VolumeNamesTests {
     @Test(arguments: ["site_pages", "a", "7.b-c", String(repeating: "x", count: 200)])

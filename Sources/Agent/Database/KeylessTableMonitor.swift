@@ -16,8 +16,6 @@ struct KeylessTableMonitor: Service {
     let isWriter: @Sendable () -> Bool
     private let found = ObservableValue<String?>(nil)
 
-    init(isWriter: @escaping @Sendable () -> Bool) { self.isWriter = isWriter }
-
     var warning: String? { isWriter() ? found.value : nil }
 
     func run() async throws {

@@ -16,8 +16,6 @@ struct ReleaseHandlers: Sendable {
     /// Keeps a stack's releases in the order of their arrival, however long the registry takes for each.
     private let arrivals = KeyedLock()
 
-    init(controller: UpdateController) { self.controller = controller }
-
     private var context: AgentContext { controller.starter.context }
     private var store: UpdateStore { controller.starter.store }
 

@@ -10,11 +10,6 @@ struct LinkLogin: ConsoleLogin {
     let say: @Sendable (String) -> Void
     private let login = Shared(LocalSessions())
 
-    init(port: Int, say: @escaping @Sendable (String) -> Void) {
-        self.port = port
-        self.say = say
-    }
-
     func isOwn(_ authority: String?) -> Bool { LocalSessions.isOwn(authority, port: port) }
 
     func visitor(_ request: Request) async -> Visitor? {

@@ -59,12 +59,6 @@ struct ConsoleServer: Sendable {
     private let actionQueue = AsyncStream.makeStream(of: Int.self)
     private let pageViews = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-    init(source: any ConsoleSource, login: any ConsoleLogin, terminals: Terminals? = nil) {
-        self.source = source
-        self.login = login
-        self.terminals = terminals
-    }
-
     /// Refreshes the snapshot and runs actions in the background, until the task is cancelled.
     func work() async {
         // Start fetching now, so that the first page does not wait for the connection to a host.

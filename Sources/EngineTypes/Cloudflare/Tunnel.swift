@@ -8,13 +8,7 @@ extension Cloudflare {
         package var name: String
         /// The source of the ingress rules: `cloudflare` if Cloudflare stores them, or `local` if each connector has
         /// its own.
-        package var source: String?
-
-        package init(id: String, name: String, source: String? = "cloudflare") {
-            self.id = id
-            self.name = name
-            self.source = source
-        }
+        package var source: String? = "cloudflare"
 
         /// The host name that DNS records point to in order to use this tunnel.
         package var address: String { "\(id).cfargotunnel.com" }

@@ -19,12 +19,6 @@ extension Ceph {
         /// The error message that Ceph printed.
         package var message: String
 
-        package init(code: Code, operation: String, message: String) {
-            self.code = code
-            self.operation = operation
-            self.message = message
-        }
-
         /// Classifies a failed command. `ceph` exits with the errno value, while `rados` exits with 1 and prints it.
         static func refused(_ result: Output, operation: String) -> Failure {
             let words = Self.words(result.errors)

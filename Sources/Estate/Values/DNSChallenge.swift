@@ -13,16 +13,9 @@ package struct DNSChallenge: Sendable, Equatable, Codable {
     /// The name of the secret that holds the provider's API token.
     package var secretName: String
     /// Whether names that could use the HTTP-01 challenge use DNS-01 too.
-    package var isForAllNames: Bool
+    package var isForAllNames = false
     /// The address of the DNS server that finds the zone's name servers, or nil for the host's resolver.
     package var resolver: String?
-
-    package init(provider: Provider, secretName: String, isForAllNames: Bool = false, resolver: String? = nil) {
-        self.provider = provider
-        self.secretName = secretName
-        self.isForAllNames = isForAllNames
-        self.resolver = resolver
-    }
 
     /// Whether a name gets its certificate by DNS-01.
     package func applies(to name: String, isInternal: Bool) -> Bool {

@@ -20,37 +20,24 @@ package struct DatabaseSpec: Sendable, Equatable {
     /// The databases, sorted by name.
     package var databases: [Database]
     /// The users other than the database owners, sorted by name.
-    package var users: [DatabaseUser]
+    package var users: [DatabaseUser] = []
     /// The buffer pool size of each database member in bytes, or nil to derive it from the host's memory.
     package var memory: Int?
     /// The size in bytes of the write-set cache from which a returning Galera member catches up, or nil for the
     /// default.
     package var cache: Int?
-    package var detection: FailureDetection
+    package var detection: FailureDetection = .usual
     /// The read consistency level for users that do not set their own.
-    package var causality: Causality
+    package var causality: Causality = .estate
     /// The threshold of the SQL router's slow query log in seconds, or nil if the log is disabled.
     package var slowLog: Double?
     package var defaults = DatabaseDefaults.current
     /// The further options of every database server, sorted by name.
     package var settings: [DatabaseSetting] = []
 
-    package init(
-        engine: DatabaseEngine,
-        databases: [Database] = [],
-        users: [DatabaseUser] = [],
-        memory: Int? = nil,
-        cache: Int? = nil,
-        detection: FailureDetection = .usual,
-        causality: Causality = .estate
-    ) {
+    package init(engine: DatabaseEngine, databases: [Database] = []) {
         self.engine = engine
         self.databases = databases
-        self.users = users
-        self.memory = memory
-        self.cache = cache
-        self.detection = detection
-        self.causality = causality
     }
 
     /// All database users, including the owner of each database.
@@ -73,43 +60,23 @@ package struct DatabaseUser: Sendable, Equatable {
     package var name: String
     package var password: SecretReference
     /// The databases to which the user has full access, sorted by name.
-    package var writes: [String]
+    package var writes: [String] = []
     /// The databases to which the user has read-only access, sorted by name.
-    package var reads: [String]
-    package var routing: RoutingPolicy
+    package var reads: [String] = []
+    package var routing: RoutingPolicy = .split
     /// The user's read consistency level, or nil to use the estate's default.
     package var causality: Causality?
     /// The user's maximum number of concurrent connections per SQL router, or nil for no limit.
     package var connections: Int?
     /// Whether each of the user's writes also stores a record of itself. If a database server fails during a write,
     /// that record shows on the other servers whether the write committed.
-    package var isExactlyOnce: Bool
+    package var isExactlyOnce = false
     /// The character set of connections whose client chooses none, or nil for utf8mb4.
     package var characterSet: DatabaseCharacterSet?
     /// The time zone that sessions start with, as a name or an offset, or nil for the database server's.
     package var timezone: String?
     /// The `sql_mode` that sessions start with, or nil for MariaDB's default.
     package var sqlMode: SQLMode?
-
-    package init(
-        name: String,
-        password: SecretReference,
-        writes: [String] = [],
-        reads: [String] = [],
-        routing: RoutingPolicy = .split,
-        causality: Causality? = nil,
-        connections: Int? = nil,
-        isExactlyOnce: Bool = false
-    ) {
-        self.name = name
-        self.password = password
-        self.writes = writes
-        self.reads = reads
-        self.routing = routing
-        self.causality = causality
-        self.connections = connections
-        self.isExactlyOnce = isExactlyOnce
-    }
 }
 
 /// Determines which database member the SQL router sends a user's statements to.

@@ -65,23 +65,9 @@ package struct CloudflareSpec: Sendable, Equatable {
     package var zones: [String]
     package var token: SecretReference
     /// Whether devices that run Cloudflare's client can reach the private network.
-    package var network: Bool
+    package var network = false
     /// The routes that require a Cloudflare login, sorted by host name.
-    package var protected: [ProtectedName]
-
-    package init(
-        account: String,
-        zones: [String],
-        token: SecretReference,
-        network: Bool = false,
-        protected: [ProtectedName] = []
-    ) {
-        self.account = account
-        self.zones = zones
-        self.token = token
-        self.network = network
-        self.protected = protected
-    }
+    package var protected: [ProtectedName] = []
 
     /// Returns the most specific zone that contains a host name, or nil if none does.
     package func zone(of name: String) -> String? {
@@ -97,11 +83,6 @@ package struct ProtectedName: Sendable, Equatable {
     package var hostName: String
     /// The allowed email addresses. An entry such as `@weather.example` allows a whole domain.
     package var people: [String]
-
-    package init(hostName: String, people: [String]) {
-        self.hostName = hostName
-        self.people = people
-    }
 }
 
 extension Route {

@@ -173,12 +173,6 @@ package struct RegistryLogin: Sendable, Equatable {
     package var password: SecretReference
     /// The paths below which images are the operator's own, or nil for the registry's default.
     package var namespaces: [String]?
-
-    package init(server: String, user: String, password: SecretReference) {
-        self.server = server
-        self.user = user
-        self.password = password
-    }
 }
 
 /// The registry that Trivet runs for the estate.
@@ -267,13 +261,7 @@ package struct StackSpec: Sendable, Equatable {
 package struct ServiceMetrics: Sendable, Equatable {
     package var service: String
     package var port: Int
-    package var path: String
-
-    package init(service: String, port: Int, path: String = "/metrics") {
-        self.service = service
-        self.port = port
-        self.path = path
-    }
+    package var path = "/metrics"
 }
 
 /// Determines what Trivet does when an image tag points to a new image.

@@ -92,23 +92,9 @@ package struct PageWatch: Sendable, Equatable {
     /// Text that the response body must contain.
     package var content: String?
     /// The maximum response time, in milliseconds.
-    package var under: Int
+    package var under = 10_000
     /// The minimum remaining validity of the TLS certificate, in seconds.
-    package var certificate: Int
-
-    package init(
-        address: String,
-        status: Int? = nil,
-        content: String? = nil,
-        under: Int = 10_000,
-        certificate: Int = 14 * 86400
-    ) {
-        self.address = address
-        self.status = status
-        self.content = content
-        self.under = under
-        self.certificate = certificate
-    }
+    package var certificate: Int = 14 * 86400
 }
 
 /// A check that a host name resolves in DNS.
@@ -143,12 +129,6 @@ package struct NotifySpec: Sendable, Equatable {
         package var token: SecretReference
         /// The URL of a self-hosted Bot API server, or nil to use Telegram's.
         package var api: String?
-
-        package init(chat: Int, token: SecretReference, api: String? = nil) {
-            self.chat = chat
-            self.token = token
-            self.api = api
-        }
     }
 
     package struct Email: Sendable, Equatable {
@@ -158,24 +138,11 @@ package struct NotifySpec: Sendable, Equatable {
         package var server: String
         package var user: String?
         package var password: SecretReference?
-
-        package init(to: String, from: String, server: String, user: String? = nil, password: SecretReference? = nil) {
-            self.to = to
-            self.from = from
-            self.server = server
-            self.user = user
-            self.password = password
-        }
     }
 
     package struct Ntfy: Sendable, Equatable {
         package var topic: String
         package var token: SecretReference?
-
-        package init(topic: String, token: SecretReference? = nil) {
-            self.topic = topic
-            self.token = token
-        }
     }
 
     package var telegram: Telegram?

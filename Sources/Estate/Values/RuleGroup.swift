@@ -31,11 +31,6 @@ package struct RuleGroup: Sendable, Equatable {
 package struct MetricWatch: Codable, Hashable, Sendable {
     package var name: String
     package var query: String
-
-    package init(name: String, query: String) {
-        self.name = name
-        self.query = query
-    }
 }
 
 extension Estate {

@@ -24,11 +24,6 @@ package struct ServiceBuild: Codable, Sendable, Equatable {
 
     package struct Diagnosis: Codable, Sendable, Equatable { package var what, next: String }
 
-    package init(context: String, dockerfile: String?) {
-        self.context = context
-        self.dockerfile = dockerfile
-    }
-
     /// Whether an image's tag has the form that Trivet gives its own builds.
     package static func isBuilt(_ image: String) -> Bool {
         guard let fingerprint = image.bytes(after: ":\(tagPrefix)") else { return false }

@@ -28,15 +28,10 @@ package enum CephFSClient: String, Sendable, Codable, CaseIterable {
 package struct StorageSpec: Sendable, Equatable, Codable {
     package var engine: StorageEngine
     /// The number of days for which a removed volume can still be restored.
-    package var keepRemovedDays: Int
+    package var keepRemovedDays = 7
     package var client = CephFSClient.auto
     /// Whether hosts run the fsync guard, which keeps the kernel's CephFS client from acknowledging lost writes.
     package var hasFsyncGuard = true
-
-    package init(engine: StorageEngine, keepRemovedDays: Int = 7) {
-        self.engine = engine
-        self.keepRemovedDays = keepRemovedDays
-    }
 }
 
 /// The estate file's settings for one named volume of a stack.
@@ -62,9 +57,4 @@ package struct SnapshotSchedule: Sendable, Equatable, Codable {
     /// The interval between snapshots, in seconds.
     package var every: Int
     package var keep: Int
-
-    package init(every: Int, keep: Int) {
-        self.every = every
-        self.keep = keep
-    }
 }

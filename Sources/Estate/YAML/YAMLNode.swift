@@ -4,11 +4,6 @@ package struct Position: Sendable, Equatable {
     package var column: Int
     /// The source file, which is needed when a document is merged from several files.
     var file: String?
-
-    package init(line: Int, column: Int) {
-        self.line = line
-        self.column = column
-    }
 }
 
 /// A parsed YAML value with its source position. Scalars remain strings, and are not yet interpreted as numbers or

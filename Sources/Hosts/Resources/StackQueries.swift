@@ -8,21 +8,13 @@ struct StackQueries: Sendable {
     private struct Refusal: Decodable, Sendable { var stack, digest: String }
     private struct UpdateState: Decodable { var refusals: [Refusal] }
 
-    let docker: Docker.Client
+    var docker: Docker.Client = Stack.docker
     /// The Docker client for resolving tags, which has a shorter timeout.
-    let resolver: Docker.Client
+    var resolver = Docker.Client(deadline: Stack.registryDeadline)
     /// The digests by image. All stacks of a plan have the same registry logins.
     let digests = SharedResults<String>()
     private let servicesByStack = SharedResults<[String: [Docker.Service]]>()
     private let refusals = SharedResults<[Refusal]>()
-
-    init(
-        docker: Docker.Client = Stack.docker,
-        resolver: Docker.Client = Docker.Client(deadline: Stack.registryDeadline)
-    ) {
-        self.docker = docker
-        self.resolver = resolver
-    }
 
     func services(of stack: String) async throws -> [Docker.Service] {
         let all = try await servicesByStack.value {

@@ -57,12 +57,6 @@ package struct LabHost: Sendable, Equatable {
     package let place: Int
     package let network: LabNetwork
 
-    package init(name: String, place: Int, network: LabNetwork) {
-        self.name = name
-        self.place = place
-        self.network = network
-    }
-
     package var privateAddress: String { network.privateAddress(place) }
     package var outsideAddress: String { network.outsideAddress(place) }
     package var delivery: Delivery { Delivery(place: place) }

@@ -20,15 +20,9 @@ package enum Side: String, Sendable, Codable, CaseIterable {
 package struct LabNetwork: Sendable, Equatable {
     package let number: Int
     /// The MTU of the private network, or nil for the default.
-    package let mtu: Int?
+    package var mtu: Int?
     /// Whether the hosts have only their outside address. Their private cable then only records whether they are cut.
-    package let isRented: Bool
-
-    package init(number: Int, mtu: Int? = nil, isRented: Bool = false) {
-        self.isRented = isRented
-        self.number = number
-        self.mtu = mtu
-    }
+    package var isRented = false
 
     package static let numbers = 1...99
     /// The last byte of this machine's own address in both lab networks.

@@ -31,7 +31,6 @@ package struct LabPaths: Sendable, Equatable {
 /// The paths of one lab host's files on this machine.
 package struct HostPaths: Sendable, Equatable {
     package let directory: String
-    package init(directory: String) { self.directory = directory }
 
     /// The overlay's upper directory, which holds the host's changes to the base system.
     package var upper: String { "\(directory)/upper" }
@@ -57,7 +56,6 @@ package struct HostPaths: Sendable, Equatable {
 /// The files of the base system for virtual machines.
 package struct ImagePaths: Sendable, Equatable {
     package let directory: String
-    package init(directory: String) { self.directory = directory }
 
     package var systemDisk: String { "\(directory)/system" }
     /// GRUB, which QEMU starts. It loads the newest kernel of the system disk, so a reboot runs an upgraded kernel.

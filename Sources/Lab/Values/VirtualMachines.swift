@@ -15,14 +15,6 @@ package struct VirtualMachines: Sendable, Equatable, Codable {
     /// The number of processors of each machine.
     package var processors: Int
 
-    package init(hosts: [String], image: String, accelerator: Accelerator, memory: Int, processors: Int) {
-        self.hosts = hosts
-        self.image = image
-        self.accelerator = accelerator
-        self.memory = memory
-        self.processors = processors
-    }
-
     /// The `timeout_factor` that an estate needs on these machines.
     package var timeoutFactor: Int { accelerator == .emulation ? 4 : 1 }
 }

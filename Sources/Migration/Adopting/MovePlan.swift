@@ -47,8 +47,6 @@ package struct MovePlan: Sendable, Equatable, Codable {
     /// The paths of the application's access logs on the old server.
     package var accessLogs: [String]?
 
-    package init() {}
-
     /// All decisions that the operator must accept before the cut-over. No two of them have the same name.
     package var openDecisions: [MoveDecision] {
         let unnamed = decisions.map { MoveDecision(name: MoveDecision.name("review", for: $0), text: $0) }

@@ -15,12 +15,6 @@ extension CutOver {
         package var runsInEstate: Bool
         package var checkpoint: Checkpoint?
 
-        package init(oldServer: OldServerState, runsInEstate: Bool, checkpoint: Checkpoint?) {
-            self.oldServer = oldServer
-            self.runsInEstate = runsInEstate
-            self.checkpoint = checkpoint
-        }
-
         package var isInterrupted: Bool { oldServer == .stopping || checkpoint != nil }
     }
 

@@ -7,11 +7,6 @@ package struct MoveDecision: Sendable, Hashable, Codable {
     package var name: String
     package var text: String
 
-    package init(name: String, text: String) {
-        self.name = name
-        self.text = text
-    }
-
     /// Returns a name that is the same in every run, such as `cron-3fa2`.
     ///
     /// - Parameter subject: identifies the decision among those of its kind. It must not contain a secret, because the

@@ -5,13 +5,8 @@ package import Planning
 package struct OldListener: Sendable, Equatable {
     package static let loopback = "127.0.0.1"
 
-    package var address: String
+    package var address: String = OldListener.loopback
     package var port: Int
-
-    package init(address: String = OldListener.loopback, port: Int) {
-        self.address = address
-        self.port = port
-    }
 
     /// Whether the port is 443, or a variant of it such as 8443.
     package var isSecure: Bool { port % 1000 == 443 }

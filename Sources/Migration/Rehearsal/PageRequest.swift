@@ -17,21 +17,13 @@ package struct PageRequest: Sendable, Hashable, Codable {
         case link
     }
 
-    package var scheme: String
+    package var scheme = "https"
     package var host: String
     /// The percent-encoded path. It starts with a slash and has no query.
     package var path: String
     package var source: Source
     /// The client address that the application sees, so that rules about addresses apply equally on both sides.
-    package var visitor: String
-
-    package init(scheme: String = "https", host: String, path: String, source: Source, visitor: String = "127.0.0.1") {
-        self.scheme = scheme
-        self.host = host
-        self.path = path
-        self.source = source
-        self.visitor = visitor
-    }
+    package var visitor = "127.0.0.1"
 
     package var url: String { "\(scheme)://\(host)\(path)" }
 

@@ -10,8 +10,6 @@ package struct PageHead: Sendable, Equatable, Codable, CustomStringConvertible {
     /// The content type of a successful response, in lower case and without spaces.
     package var contentType: String?
 
-    package init() {}
-
     package var isOpen: Bool { (200..<300).contains(status) }
     package var isDenied: Bool { status == 401 || status == 403 }
     package var isBroken: Bool { status == 0 || status >= 500 }

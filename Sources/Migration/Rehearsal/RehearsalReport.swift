@@ -13,8 +13,6 @@ package struct RehearsalReport: Sendable, Equatable, Codable {
     /// The last lines of the copy's error output by service, if a page or a service has failed.
     package var errorOutput: [String: [String]]?
 
-    package init() {}
-
     package var decisions: [MoveDecision] {
         differences.map { MoveDecision(name: $0.name, text: "\($0.subject) \($0.kind.explanation)".visible) }
     }

@@ -10,11 +10,6 @@ struct LoadInput: Sendable {
     let end: String
     private let isOver = OneTimeFlag()
 
-    init(descriptor: Int32, end: String) {
-        self.descriptor = descriptor
-        self.end = end
-    }
-
     /// Returns the next chunk, or nil at the end. After an interruption, it returns nil without the end marker.
     func next(_ report: LoadReport, stopping: () -> Bool) async -> [UInt8]? {
         while !stopping(), !Task.isCancelled, !isOver.isDone {

@@ -39,9 +39,9 @@ extension ResourceValue {
 /// The changes planned so far for a host, so that later resources can react to them.
 package struct PlanContext: Sendable, Equatable {
     /// The earlier resources whose content the plan changes.
-    package var changing: Set<ResourceID>
+    package var changing: Set<ResourceID> = []
 
-    package init(changing: Set<ResourceID> = []) { self.changing = changing }
+    package init() {}
 }
 
 /// A resource of any kind, in a form that can be encoded and sent to a host.

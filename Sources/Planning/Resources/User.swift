@@ -13,13 +13,12 @@ package struct User: ResourceValue {
     }
 
     package var name: String
-    package var home: String
+    package var home = "/nonexistent"
     /// The UID, if it must be the same on all hosts. With nil, the host chooses one.
     package var id: Int?
 
-    package init(_ name: String, home: String = "/nonexistent", id: Int? = nil) {
+    package init(_ name: String, id: Int? = nil) {
         self.name = name
-        self.home = home
         self.id = id
     }
 

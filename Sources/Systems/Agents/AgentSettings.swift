@@ -22,7 +22,7 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     package var host: String
     package var address: String
     /// The port on which every agent listens, with mutual TLS.
-    package var port: Int
+    package var port = 9740
     /// The other hosts.
     package var peers: [Peer]
     /// The HTTP port on which Caddy serves the routes.
@@ -56,32 +56,6 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     package var hasMesh: Bool?
     /// The DNS records that follow the hosts, or nil if Trivet keeps none.
     package var hostRecords: HostRecords?
-
-    package init(
-        estate: String,
-        host: String,
-        address: String,
-        port: Int = 9740,
-        peers: [Peer],
-        edgePort: Int,
-        wayIn: IngressSettings? = nil,
-        alertmanagers: [String]? = nil,
-        prometheuses: [String]? = nil,
-        console: String? = nil,
-        upgradeWindow: UpgradeWindow? = nil
-    ) {
-        self.estate = estate
-        self.host = host
-        self.address = address
-        self.port = port
-        self.peers = peers
-        self.edgePort = edgePort
-        self.wayIn = wayIn
-        self.alertmanagers = alertmanagers
-        self.prometheuses = prometheuses
-        self.console = console
-        self.upgradeWindow = upgradeWindow
-    }
 }
 
 extension AgentSettings {

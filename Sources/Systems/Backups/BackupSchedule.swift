@@ -8,11 +8,6 @@ package struct BackupSchedule: Sendable {
     package struct JobAssignment: Sendable, Equatable {
         package var host: String
         package var job: BackupJob
-
-        package init(host: String, job: BackupJob) {
-            self.host = host
-            self.job = job
-        }
     }
 
     package var settings: BackupSettings

@@ -13,38 +13,17 @@ package struct DatabaseContents: Sendable, Equatable {
         package var hash: Secret
         /// Whether a login requires the router's client certificate.
         package var wantsCertificate: Bool
-        package var isLocked: Bool
+        package var isLocked = false
         /// The privileges as `SHOW GRANTS` prints them, without the account and its credentials.
         package var grants: [String]
-
-        package init(
-            name: String,
-            place: String,
-            plugin: String,
-            hash: Secret,
-            wantsCertificate: Bool,
-            isLocked: Bool = false,
-            grants: [String]
-        ) {
-            self.name = name
-            self.place = place
-            self.plugin = plugin
-            self.hash = hash
-            self.wantsCertificate = wantsCertificate
-            self.isLocked = isLocked
-            self.grants = grants
-        }
 
         package var id: String { "\(name)@\(place)" }
     }
 
     package var databases: [String]
-    package var accounts: [Account]
+    package var accounts: [Account] = []
 
-    package init(databases: [String] = [], accounts: [Account] = []) {
-        self.databases = databases
-        self.accounts = accounts
-    }
+    package init(databases: [String] = []) { self.databases = databases }
 
     package enum Action: Sendable, Equatable {
         case make(database: String)

@@ -7,13 +7,7 @@ package struct ObservedDatabases: Sendable, Equatable {
     /// The databases and accounts, or nil if no member responded.
     package var contents: DatabaseContents?
     /// Whether every host of the estate was reached.
-    package var isWhole: Bool
-
-    package init(members: GaleraState, contents: DatabaseContents?, isWhole: Bool = true) {
-        self.members = members
-        self.contents = contents
-        self.isWhole = isWhole
-    }
+    package var isWhole = true
 
     /// Marks the running servers that will need a restart because the plan changes their configuration files.
     package mutating func expect(_ steps: [Plan.Step]) {
@@ -30,8 +24,6 @@ package struct ObservedDatabases: Sendable, Equatable {
 /// first, followed by changes to databases and accounts.
 package struct DatabaseFormation: Sendable {
     package var goal: DatabaseGoal
-
-    package init(goal: DatabaseGoal) { self.goal = goal }
 
     package func decision(_ seen: ObservedDatabases) -> Decision<DatabaseAction> {
         var decision = goal.cluster.engine == .galera ? members(seen) : Decision()

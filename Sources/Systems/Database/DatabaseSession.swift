@@ -14,33 +14,9 @@ package struct DatabaseSession: Sendable, Equatable, Codable {
     package var statement: String?
     /// How long the current statement has been running.
     package var milliseconds: Int?
-    package var isInTransaction: Bool
+    package var isInTransaction = false
     /// The state that pins the session to its member, such as locked tables.
-    package var holds: [String]
-
-    package init(
-        host: String? = nil,
-        id: Int,
-        user: String,
-        client: String,
-        schema: String? = nil,
-        member: String? = nil,
-        statement: String? = nil,
-        milliseconds: Int? = nil,
-        isInTransaction: Bool = false,
-        holds: [String] = []
-    ) {
-        self.host = host
-        self.id = id
-        self.user = user
-        self.client = client
-        self.schema = schema
-        self.member = member
-        self.statement = statement
-        self.milliseconds = milliseconds
-        self.isInTransaction = isInTransaction
-        self.holds = holds
-    }
+    package var holds: [String] = []
 
     /// Whether the session is running a statement or has an open transaction, which may block others.
     package var isAtWork: Bool { milliseconds != nil || isInTransaction }

@@ -19,13 +19,12 @@ package struct MemberActivity: Sendable, Equatable, Codable {
     package var cpuMilliseconds: Int
     package var diskBytes: Int
     /// The rows that InnoDB has yet to roll back. Appliers may have to wait for that.
-    package var rowsToUndo: Int
+    package var rowsToUndo = 0
 
-    package init(_ scope: Scope, cpuMilliseconds: Int = 0, diskBytes: Int = 0, rowsToUndo: Int = 0) {
+    package init(_ scope: Scope, cpuMilliseconds: Int = 0, diskBytes: Int = 0) {
         self.scope = scope
         self.cpuMilliseconds = cpuMilliseconds
         self.diskBytes = diskBytes
-        self.rowsToUndo = rowsToUndo
     }
 
     /// Whether the counters changed enough to count as progress. A decrease counts too, since it means a process ended.

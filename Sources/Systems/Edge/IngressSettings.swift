@@ -9,13 +9,6 @@ package struct IngressSettings: Sendable, Equatable, Codable {
         /// The path of a private ACME server's root certificate, or nil for a public server.
         package var root: String?
         package var dns: DNSChallenge?
-
-        package init(email: String, directory: String, root: String? = nil, dns: DNSChallenge? = nil) {
-            self.dns = dns
-            self.email = email
-            self.directory = directory
-            self.root = root
-        }
     }
 
     /// Whether this host receives requests through a Cloudflare Tunnel connector.

@@ -11,22 +11,6 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         package var node: String
         /// The time at which the task started running, in seconds since 1970.
         package var since: Int?
-
-        package init(
-            address: String,
-            port: Int,
-            task: String,
-            container: String? = nil,
-            node: String,
-            since: Int? = nil
-        ) {
-            self.address = address
-            self.port = port
-            self.task = task
-            self.container = container
-            self.node = node
-            self.since = since
-        }
     }
 
     package struct Route: Sendable, Equatable, Codable {
@@ -41,22 +25,6 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         package var upstreams: [Upstream]
 
         package var key: RouteKey { RouteKey(host) }
-
-        package init(
-            host: String,
-            stack: String,
-            service: String,
-            metrics: String? = nil,
-            isPaused: Bool? = nil,
-            upstreams: [Upstream]
-        ) {
-            self.host = host
-            self.stack = stack
-            self.service = service
-            self.metrics = metrics
-            self.isPaused = isPaused
-            self.upstreams = upstreams
-        }
     }
 
     static let metrics = "/metrics"

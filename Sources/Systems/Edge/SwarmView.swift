@@ -130,11 +130,6 @@ package struct RouteLabel: Sendable, Equatable, Codable {
     package var host: String
     package var port: Int
 
-    package init(host: String, port: Int) {
-        self.host = host
-        self.port = port
-    }
-
     /// Parses the value of the `Labels.routes` label, skipping malformed entries.
     package static func parse(_ label: String) -> [RouteLabel] {
         label.split(separator: " ").compactMap { word in

@@ -19,15 +19,14 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
         package var link: String
         /// The registration time, in seconds since 1970.
         package var added: Int
-        package var isRemoved: Bool
+        package var isRemoved = false
 
-        package init(person: String, role: Role, key: String, link: String, added: Int, isRemoved: Bool = false) {
+        package init(person: String, role: Role, key: String, link: String, added: Int) {
             self.person = person
             self.role = role
             self.key = key
             self.link = link
             self.added = added
-            self.isRemoved = isRemoved
         }
     }
 

@@ -12,13 +12,6 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
     /// True if the query runs on PostgreSQL, and nil otherwise.
     package var isPostgres: Bool?
 
-    package init(name: String, source: Freshness, within: Int, user: String? = nil) {
-        self.name = name
-        self.source = source
-        self.within = within
-        self.user = user
-    }
-
     static func text(of estate: Estate) -> String {
         let watches = (estate.monitoring?.watches ?? []).compactMap { watch -> FreshnessWatch? in
             guard case .freshness(let source, let within) = watch.check else { return nil }

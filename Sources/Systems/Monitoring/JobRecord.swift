@@ -14,13 +14,6 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
     /// Whether this is a scheduled job from `jobs:`, whose results the agents report themselves.
     package var isOwn: Bool?
 
-    package init(name: String, within: Int, runs: Int? = nil, secret: String) {
-        self.name = name
-        self.within = within
-        self.runs = runs
-        self.secret = secret
-    }
-
     /// Renders `heartbeats.json` for the agents, with only the tokens marked as secret.
     static func text(in design: Design) -> SealedText {
         let jobs = design.estate.jobs.map {

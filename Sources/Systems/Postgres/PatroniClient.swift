@@ -20,8 +20,6 @@ package struct PostgresServer: Sendable, Equatable, Codable {
     /// The hosts whose confirmation a primary's commits wait for.
     package var synchronousStandbys: [String] = []
 
-    package init(state: String) { self.state = state }
-
     package var isReady: Bool { isPrimary || isStreaming }
 
     package var words: String {

@@ -25,14 +25,7 @@ package struct RollOut: Sendable {
         /// The ID of the failed task whose log has the details.
         package var task: String?
         /// Whether Swarm is rolling back, or has rolled back, to the previous version.
-        package var isRolledBack: Bool
-
-        package init(service: String, reason: String, task: String?, isRolledBack: Bool = false) {
-            self.service = service
-            self.reason = reason
-            self.task = task
-            self.isRolledBack = isRolledBack
-        }
+        package var isRolledBack = false
     }
 
     /// The number of failed tasks at which a service's roll-out counts as failed.
@@ -162,14 +155,8 @@ package struct RollOut: Sendable {
     /// A task's error message, with its ID and the name of its host.
     package struct TaskError: Sendable, Equatable {
         package var task: String
-        package var node: String
+        package var node = ""
         package var words: String
-
-        package init(task: String, node: String = "", words: String) {
-            self.task = task
-            self.node = node
-            self.words = words
-        }
 
         /// Returns the newer error, unless that task is still unscheduled. The error of a task that reached a node is
         /// more useful.

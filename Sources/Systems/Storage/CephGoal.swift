@@ -10,22 +10,6 @@ package struct CephGoal: Sendable, Equatable {
         package var disks: [String]
         /// The size of the file, or nil if the host has none.
         package var fileBytes: Int?
-
-        package init(
-            host: String,
-            address: String,
-            isMonitor: Bool,
-            isServer: Bool,
-            disks: [String],
-            fileBytes: Int? = nil
-        ) {
-            self.fileBytes = fileBytes
-            self.host = host
-            self.address = address
-            self.isMonitor = isMonitor
-            self.isServer = isServer
-            self.disks = disks
-        }
     }
 
     package struct Pool: Sendable, Equatable {
@@ -71,12 +55,6 @@ package struct CephGoal: Sendable, Equatable {
         package var nearFull: Double
         package var backfillFull: Double
         package var full: Double
-
-        package init(nearFull: Double, backfillFull: Double, full: Double) {
-            self.nearFull = nearFull
-            self.backfillFull = backfillFull
-            self.full = full
-        }
     }
 
     package struct FileSystem: Sendable, Equatable {
@@ -106,26 +84,6 @@ package struct CephGoal: Sendable, Equatable {
     package var fileSystem: FileSystem
     /// The Ceph users whose keys are installed on every host.
     package var users: [User]
-
-    package init(
-        fsid: String,
-        members: [Member],
-        settings: [Setting],
-        ratios: Ratios,
-        muted: [String: String],
-        pools: [Pool],
-        fileSystem: FileSystem,
-        users: [User]
-    ) {
-        self.fsid = fsid
-        self.members = members
-        self.settings = settings
-        self.ratios = ratios
-        self.muted = muted
-        self.pools = pools
-        self.fileSystem = fileSystem
-        self.users = users
-    }
 
     package func member(_ host: String) -> Member? { members.first { $0.host == host } }
 }

@@ -7,19 +7,12 @@ package struct ObservedCephState: Sendable, Equatable {
     package var hosts: [String: HostCeph]
     /// The cluster's state, or nil if the monitors have no quorum.
     package var cluster: CephCluster?
-
-    package init(hosts: [String: HostCeph], cluster: CephCluster?) {
-        self.hosts = hosts
-        self.cluster = cluster
-    }
 }
 
 /// Plans the actions that create the Ceph cluster and keep it in line with the estate file. It does no I/O and relies
 /// only on the observed state, never on earlier runs.
 package struct CephPlanner: Sendable {
     package var goal: CephGoal
-
-    package init(goal: CephGoal) { self.goal = goal }
 
     /// Returns the remaining actions in order, or the problem that blocks all of them.
     package func actions(_ seen: ObservedCephState) -> Result<[Action], Failure> {

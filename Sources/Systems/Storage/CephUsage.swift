@@ -7,11 +7,6 @@ package struct CephUsage: Sendable, Equatable {
         package var bytes: Int
         /// The number of placement groups with a replica on the OSD.
         package var groups: Int
-
-        package init(bytes: Int, groups: Int) {
-            self.bytes = bytes
-            self.groups = groups
-        }
     }
 
     package var loads: [Int: Load]

@@ -78,36 +78,30 @@ package struct HostCeph: Sendable, Equatable, Codable {
         }
     }
 
-    package var monitors: [Monitor]
+    package var monitors: [Monitor] = []
     /// Whether the host stores the keys of a cluster that is being bootstrapped.
     package var hasSeed: Bool
     /// The state of each Ceph daemon, by systemd unit name.
     package var services: [String: Service]
     /// The hashes of the keys stored on the host, by Ceph user.
-    package var keys: [String: String]
+    package var keys: [String: String] = [:]
     package var osds: [OSD]
     /// The disks that the estate file lists, by path. Missing disks have no entry.
     package var disks: [String: Disk]
     /// The UUIDs of partly created OSDs, by disk path.
-    package var unfinished: [String: String]
+    package var unfinished: [String: String] = [:]
     /// The state of Ceph's file, or nil if it neither exists nor is listed.
     package var file: CephFileState?
 
     package init(
-        monitors: [Monitor] = [],
         hasSeed: Bool = false,
         services: [String: Service] = [:],
-        keys: [String: String] = [:],
         osds: [OSD] = [],
-        disks: [String: Disk] = [:],
-        unfinished: [String: String] = [:]
+        disks: [String: Disk] = [:]
     ) {
-        self.monitors = monitors
         self.hasSeed = hasSeed
         self.services = services
-        self.keys = keys
         self.osds = osds
         self.disks = disks
-        self.unfinished = unfinished
     }
 }

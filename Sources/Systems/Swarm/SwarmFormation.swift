@@ -5,8 +5,6 @@ package import Planning
 package struct SwarmFormation: Sendable {
     package var goal: SwarmGoal
 
-    package init(goal: SwarmGoal) { self.goal = goal }
-
     package enum Action: ClusterAction, Equatable {
         case initialize(host: String)
         case join(host: String, via: String, manager: Bool)

@@ -29,28 +29,10 @@ package struct SwarmMember: Sendable, Equatable {
     package var manager: Bool
     /// The Swarm's nodes, or nil on a worker or a manager without a quorum.
     package var nodes: [SwarmNode]?
-    package var heartbeat: Int
-    package var taskHistory: Int
+    package var heartbeat = 2
+    package var taskHistory = 5
     /// The address that the node advertises, or nil if Docker does not report one.
     package var address: String?
-
-    package init(
-        node: String,
-        cluster: String?,
-        manager: Bool,
-        nodes: [SwarmNode]?,
-        heartbeat: Int = 2,
-        taskHistory: Int = 5,
-        address: String? = nil
-    ) {
-        self.address = address
-        self.node = node
-        self.cluster = cluster
-        self.manager = manager
-        self.nodes = nodes
-        self.heartbeat = heartbeat
-        self.taskHistory = taskHistory
-    }
 }
 
 /// A node in a manager's list.

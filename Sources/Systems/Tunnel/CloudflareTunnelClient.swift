@@ -1,4 +1,4 @@
-package import EngineTypes
+import EngineTypes
 import Estate
 import FoundationEssentials
 import Planning
@@ -17,12 +17,7 @@ package struct CloudflareTunnelClient: Sendable {
 
     let client: any Cloudflare.AccountAPI
     /// The polling interval while waiting for a connector to connect.
-    let pause: Duration
-
-    package init(client: any Cloudflare.AccountAPI, pause: Duration = .seconds(1)) {
-        self.client = client
-        self.pause = pause
-    }
+    var pause: Duration = .seconds(1)
 
     func state(_ goal: TunnelGoal, _ hosts: any HostAccess) async -> TunnelState {
         var state = TunnelState()

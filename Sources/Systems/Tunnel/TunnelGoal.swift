@@ -10,48 +10,22 @@ package struct TunnelGoal: Sendable, Equatable {
     package var zones: [String]
     /// The host names of the public routes, in order.
     package var names: [String]
-    package var protected: [ProtectedName]
+    package var protected: [ProtectedName] = []
     /// The private network range to expose to devices with Cloudflare's client, or nil to expose none.
     package var network: String?
     /// The range that holds only the service address, or nil if the estate has no private ports.
     package var privatePortsNetwork: String?
     /// The port on which Caddy listens on each host.
-    package var port: Int
+    package var port = 80
     package var hosts: [String]
     /// Limits DNS changes to these host names when a single stack is deployed.
     package var only: Set<String>?
     /// Whether to replace existing DNS records that point elsewhere.
-    package var takesOver: Bool
+    package var takesOver = false
     /// The host names of each stack that was adopted from an old server.
     package var adoptedNames: [String: [String]] = [:]
     /// The estate's tunnel secrets in base64, newest first. A tunnel belongs to the estate if it has one of them.
     package var secrets: [Secret]
-
-    package init(
-        estate: String,
-        account: String,
-        zones: [String],
-        names: [String],
-        protected: [ProtectedName] = [],
-        network: String? = nil,
-        port: Int = 80,
-        hosts: [String],
-        only: Set<String>? = nil,
-        takesOver: Bool = false,
-        secrets: [Secret]
-    ) {
-        self.estate = estate
-        self.account = account
-        self.zones = zones
-        self.names = names
-        self.protected = protected
-        self.network = network
-        self.port = port
-        self.hosts = hosts
-        self.only = only
-        self.takesOver = takesOver
-        self.secrets = secrets
-    }
 
     /// The tag on the Cloudflare resources that Trivet creates, so that it leaves all others alone.
     var mark: String { "trivet:\(estate)" }

@@ -8,11 +8,6 @@ package struct TunnelStep: ClusterStep {
     let goal: TunnelGoal
     let api: CloudflareTunnelClient
 
-    package init(goal: TunnelGoal, api: CloudflareTunnelClient) {
-        self.goal = goal
-        self.api = api
-    }
-
     package var subject: String { "the Cloudflare tunnel" }
     package var hint: String { "see `trivet routes`, then run `trivet apply` again" }
 

@@ -1,5 +1,4 @@
 import EngineTypes
-import Estate
 import Foundation
 import Hosts
 import Planning
@@ -7,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import DataStores
+@testable import Estate
 @testable import Systems
 
 /// A server with the database `forum`, its reader and a repository.

@@ -3,10 +3,10 @@ import Hosts
 import Hummingbird
 import Logging
 import ServiceLifecycle
-import Systems
 import Timeouts
 
 @testable import Agent
+@testable import Systems
 
 /// One run of a real ``AgentCore``. It supplies the agent's clock, network, commands and probes.
 final class AgentProcess: @unchecked Sendable {

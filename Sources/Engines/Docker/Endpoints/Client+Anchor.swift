@@ -3,11 +3,6 @@ extension Docker {
         package var id: String
         /// The network's subnets in CIDR notation, such as `10.0.1.0/24`.
         package var subnets: [String]
-
-        package init(id: String, subnets: [String]) {
-            self.id = id
-            self.subnets = subnets
-        }
     }
 }
 
