@@ -7,4 +7,11 @@ extension JSONEncoder {
     package func text(_ value: some Encodable) -> String {
         String(decoding: (try? encode(value)) ?? Data(), as: UTF8.self)
     }
+
+    /// Encodes the content of a settings file. Its keys are sorted, so that equal values never appear as a change.
+    package static func fileText(_ value: some Encodable) -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        return encoder.text(value) + "\n"
+    }
 }

@@ -89,9 +89,5 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
 
     package func path(of name: String) -> String { "\(root)/volumes/\(name)" }
 
-    package var text: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return encoder.text(self) + "\n"
-    }
+    package var text: String { JSONEncoder.fileText(self) }
 }

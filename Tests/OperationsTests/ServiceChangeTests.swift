@@ -2,11 +2,11 @@ import FoundationEssentials
 import Hosts
 import Planning
 import Synchronization
-import Systems
 import TestSupport
 import Testing
 
 @testable import Operations
+@testable import Systems
 
 /// Changes of one service, from the operator's end to the scripts that hosts run.
 @Suite(.patientTimeouts) struct `Following a service` {

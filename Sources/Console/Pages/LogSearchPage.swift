@@ -34,9 +34,9 @@ struct LogSearchPage: Page {
         var names: Set<String> = [name]
         for service in snapshot.status.services { names.formUnion([service.stack, service.name]) }
         names.remove("")
-        let scopes: [HTML] = names.sorted().map { Self.option($0, label: $0, chosen: name) }
+        let scopes: [HTML] = names.sorted().map { HTML.option($0, label: $0, chosen: name) }
         let times: [HTML] = Self.periods.map {
-            Self.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
+            HTML.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
         }
         return """
             <h1>Logs</h1>
@@ -68,10 +68,5 @@ struct LogSearchPage: Page {
     private static func line(_ entry: LogEntry) -> HTML {
         let time: String = LogTime(entry.time)?.text ?? entry.time
         return "<i>\(time) \(entry.source) \(entry.host)</i> \(entry.text)\n"
-    }
-
-    private static func option(_ value: String, label: String, chosen: String) -> HTML {
-        let selected: HTML = value == chosen ? " selected" : ""
-        return "<option value=\"\(value)\"\(selected)>\(label)</option>"
     }
 }

@@ -40,9 +40,9 @@ struct TrafficPage: Page {
         let list = RoutesPage().body(snapshot, now)
         let routes: [String] = snapshot.status.allRouteNames.filter { RelayedPort.number(inRouteName: $0) == nil }
         guard !routes.isEmpty else { return list }
-        let routeOptions: [HTML] = routes.map { Self.option($0, label: $0, chosen: route) }
+        let routeOptions: [HTML] = routes.map { HTML.option($0, label: $0, chosen: route) }
         let periodOptions: [HTML] = MetricsPage.periods.map {
-            Self.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
+            HTML.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
         }
         return """
             \(list)
@@ -71,10 +71,5 @@ struct TrafficPage: Page {
 
     private static func unavailable(_ reason: String) -> HTML {
         "<p class=\"soft\">The graphs are unavailable: \(reason). Use <code>trivet requests --summary</code>.</p>"
-    }
-
-    private static func option(_ value: String, label: String, chosen: String) -> HTML {
-        let selected: HTML = value == chosen ? " selected" : ""
-        return "<option value=\"\(value)\"\(selected)>\(label)</option>"
     }
 }

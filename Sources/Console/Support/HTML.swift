@@ -18,4 +18,9 @@ package struct HTML: ExpressibleByStringInterpolation, Sendable, Equatable {
 
     package init(stringLiteral value: String) { text = value }
     package init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
+
+    static func option(_ value: String, label: String, chosen: String) -> HTML {
+        let selected: HTML = value == chosen ? " selected" : ""
+        return "<option value=\"\(value)\"\(selected)>\(label)</option>"
+    }
 }

@@ -79,9 +79,7 @@ package enum AgentsSystem: System {
         settings.rebalance = estate.rebalance
         settings.timeoutFactor = estate.timeoutFactor == 1 ? nil : estate.timeoutFactor
         if let ports = facts?.otherSSHPorts, !ports.isEmpty { settings.otherSSHPorts = ports }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return encoder.text(settings) + "\n"
+        return JSONEncoder.fileText(settings)
     }
 
     /// A file that lists the agent's recent stops. Each line has the Unix time and systemd's `SERVICE_RESULT`.

@@ -67,9 +67,5 @@ package struct BackupSettings: Sendable, Equatable, Codable {
         }
     }
 
-    var text: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return encoder.text(self) + "\n"
-    }
+    var text: String { JSONEncoder.fileText(self) }
 }

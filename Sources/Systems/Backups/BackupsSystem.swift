@@ -56,7 +56,11 @@ package enum BackupsSystem: System {
         }
         // Hide the estate's files from plans, because they may contain sensitive data.
         files.append(
-            File(estate, SealedText(secret: "the estate's files", Secret(text(design.directory))), mode: "0600")
+            File(
+                estate,
+                SealedText(secret: "the estate's files", Secret(JSONEncoder.fileText(design.directory))),
+                mode: "0600"
+            )
         )
         return [
             .packages(Packages("backups", ["openssh-client", "restic"])),
@@ -72,12 +76,5 @@ package enum BackupsSystem: System {
             secretName: secret.name,
             password: design.passwords[secret.name] ?? Secret("")
         )
-    }
-
-    private static func text(_ files: [String: String]) -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // No error handling is needed, because encoding strings as JSON cannot fail.
-        return encoder.text(files) + "\n"
     }
 }

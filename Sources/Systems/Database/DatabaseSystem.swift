@@ -156,10 +156,7 @@ package enum DatabaseSystem: System {
 
     /// Returns the file that lists the members. Every host gets it, so that any agent can report the database status.
     private static func config(of estate: Estate, _ spec: DatabaseSpec) -> Resource {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        let text = encoder.text(cluster(of: estate, spec))
-        return .file(File(DatabaseNames.config, SealedText(text + "\n")))
+        .file(File(DatabaseNames.config, SealedText(JSONEncoder.fileText(cluster(of: estate, spec)))))
     }
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {

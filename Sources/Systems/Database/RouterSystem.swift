@@ -139,9 +139,7 @@ extension RouterSystem {
     /// Encodes the settings and replaces placeholders such as `?1?` with the passwords. No name contains a question
     /// mark.
     private static func sealed(_ settings: RouterSettings, _ passwords: [NamedPassword]) -> SealedText {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        let text = encoder.text(settings) + "\n"
+        let text = JSONEncoder.fileText(settings)
         return SealedText(
             parts: text.split(separator: "?").map { part in
                 guard let password = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }

@@ -22,8 +22,6 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
             settings.isPostgres = postgresUser == nil ? nil : true
             return settings
         }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return encoder.text(watches) + "\n"
+        return JSONEncoder.fileText(watches)
     }
 }

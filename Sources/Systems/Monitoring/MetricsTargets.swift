@@ -26,9 +26,6 @@ package enum MetricsTargets {
                 )
             }.sorted { ($0.labels["instance"] ?? "") < ($1.labels["instance"] ?? "") }
         }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings cannot fail.
-        return encoder.text(groups) + "\n"
+        return JSONEncoder.fileText(groups)
     }
 }

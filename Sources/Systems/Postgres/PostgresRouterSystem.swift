@@ -67,9 +67,7 @@ package enum PostgresRouterSystem: System {
         )
         settings.timeoutFactor = design.estate.timeoutFactor
         settings.shares = PostgresShares(total: spec.connections, users: spec.sharingUsers)
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        let text = SealedText(secret: "the passwords for PostgreSQL", Secret(encoder.text(settings) + "\n"))
+        let text = SealedText(secret: "the passwords for PostgreSQL", Secret(JSONEncoder.fileText(settings)))
         return File(path, text, mode: "0640", group: user)
     }
 

@@ -41,27 +41,13 @@ package struct SwarmNode: Sendable, Equatable {
     /// See ``Docker/Node/name``.
     package var name: String
     package var manager: Bool
-    package var leader: Bool
-    package var ready: Bool
+    package var leader = false
+    package var ready = true
     /// Whether the node's availability is `drain`, so that it runs no tasks.
-    package var isDrained: Bool
+    package var isDrained = false
+}
 
-    package init(
-        id: String,
-        name: String,
-        manager: Bool,
-        leader: Bool = false,
-        ready: Bool = true,
-        isDrained: Bool = false
-    ) {
-        self.id = id
-        self.name = name
-        self.manager = manager
-        self.leader = leader
-        self.ready = ready
-        self.isDrained = isDrained
-    }
-
+extension SwarmNode {
     init(_ node: Docker.Node) {
         self.init(
             id: node.id,
