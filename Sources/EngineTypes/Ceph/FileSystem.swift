@@ -52,10 +52,8 @@ extension Ceph {
         package struct Metadata: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
                 case place = "mount_point"
-                case process = "pid"
             }
             package var place: String?
-            package var process: String?
         }
 
         enum CodingKeys: String, CodingKey {

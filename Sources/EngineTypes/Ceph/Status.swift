@@ -30,15 +30,6 @@ extension Ceph {
             package var standbys: Int?
         }
 
-        package struct Managers: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey {
-                case isAvailable = "available"
-                case standbys = "num_standbys"
-            }
-            package var isAvailable: Bool?
-            package var standbys: Int?
-        }
-
         enum CodingKeys: String, CodingKey {
             case health
             case quorum = "quorum_names"
@@ -46,7 +37,6 @@ extension Ceph {
             case osds = "osdmap"
             case groups = "pgmap"
             case fileSystem = "fsmap"
-            case managers = "mgrmap"
         }
         package var health: Health
         /// The monitors that form the quorum.
@@ -55,7 +45,6 @@ extension Ceph {
         package var osds: OSDs?
         package var groups: PlacementGroups?
         package var fileSystem: FileSystem?
-        package var managers: Managers?
     }
 
     /// Statistics of Ceph's placement groups, whose states show the health of the stored data.
@@ -80,7 +69,6 @@ extension Ceph {
             case degraded = "degraded_objects"
             case degradedShare = "degraded_ratio"
             case misplaced = "misplaced_objects"
-            case misplacedShare = "misplaced_ratio"
             case unfound = "unfound_objects"
             case recoveredObjects = "recovering_objects_per_sec"
             case recoveredBytes = "recovering_bytes_per_sec"
@@ -97,7 +85,6 @@ extension Ceph {
         package var degradedShare: Double?
         /// The number of object replicas that must move to another OSD.
         package var misplaced: Int?
-        package var misplacedShare: Double?
         package var unfound: Int?
         /// The objects recovered per second. Ceph reports this only during recovery.
         package var recoveredObjects: Int?
@@ -125,11 +112,8 @@ extension Ceph {
         package struct Pool: Decodable, Sendable, Equatable {
             package struct Numbers: Decodable, Sendable, Equatable {
                 enum CodingKeys: String, CodingKey {
-                    case stored
                     case left = "max_avail"
                 }
-                /// The bytes stored in the pool, before replication.
-                package var stored: Int
                 /// Bytes that can still be written.
                 package var left: Int
             }

@@ -16,9 +16,7 @@ extension Cloudflare {
 
     /// A `cloudflared` process that is connected to a tunnel.
     package struct Connector: Decodable, Sendable, Equatable {
-        package struct Connection: Decodable, Sendable, Equatable {}
         package var id: String
-        package var conns: [Connection]?
     }
 
     /// A tunnel's ingress rule, which forwards matching requests to a service.

@@ -65,37 +65,12 @@ extension Docker {
 
     /// The fields of `GET /containers/{id}/json` that Trivet uses.
     package struct ContainerDetail: Decodable, Sendable, Equatable {
-        package struct State: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey {
-                case status = "Status"
-                case exitCode = "ExitCode"
-                case wasOutOfMemory = "OOMKilled"
-                case startedAt = "StartedAt"
-            }
-            package var status: String?
-            package var exitCode: Int?
-            package var wasOutOfMemory: Bool?
-            package var startedAt: String?
-        }
-
         package struct Config: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey {
-                case hasTerminal = "Tty"
-                case labels = "Labels"
-            }
+            enum CodingKeys: String, CodingKey { case hasTerminal = "Tty" }
             package var hasTerminal: Bool?
-            package var labels: [String: String]?
         }
 
-        enum CodingKeys: String, CodingKey {
-            case id = "Id"
-            case name = "Name"
-            case state = "State"
-            case config = "Config"
-        }
-        package var id: String
-        package var name: String?
-        package var state: State?
+        enum CodingKeys: String, CodingKey { case config = "Config" }
         package var config: Config?
     }
 }

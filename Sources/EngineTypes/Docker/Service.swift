@@ -3,7 +3,6 @@ extension Docker {
         package struct ContainerSpec: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
                 case image = "Image"
-                case hasTerminal = "TTY"
                 case mounts = "Mounts"
                 case health = "Healthcheck"
                 case environment = "Env"
@@ -11,7 +10,6 @@ extension Docker {
                 case hosts = "Hosts"
             }
             package var image: String?
-            package var hasTerminal: Bool?
             package var mounts: [Mount]?
             package var health: HealthCheck?
             package var environment: [String]?

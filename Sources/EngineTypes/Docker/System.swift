@@ -14,13 +14,11 @@ extension Docker {
         package struct Swarm: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
                 case nodeID = "NodeID"
-                case nodeAddress = "NodeAddr"
                 case state = "LocalNodeState"
                 case isManager = "ControlAvailable"
                 case error = "Error"
             }
             package var nodeID: String?
-            package var nodeAddress: String?
             package var state: MembershipState?
             package var isManager: Bool?
             package var error: String?
@@ -37,8 +35,6 @@ extension Docker {
         enum CodingKeys: String, CodingKey {
             case name = "Name"
             case serverVersion = "ServerVersion"
-            case operatingSystem = "OperatingSystem"
-            case kernelVersion = "KernelVersion"
             case containersRunning = "ContainersRunning"
             case swarm = "Swarm"
             case plugins = "Plugins"
@@ -46,8 +42,6 @@ extension Docker {
         }
         package var name: String?
         package var serverVersion: String?
-        package var operatingSystem: String?
-        package var kernelVersion: String?
         package var containersRunning: Int?
         package var swarm: Swarm?
         package var plugins: Plugins?

@@ -39,9 +39,4 @@ extension Ceph.Client {
             return false
         }
     }
-
-    /// Lists the names of the objects in a RADOS pool.
-    package func objects(in pool: String) async throws -> [String] {
-        try await rados(pool, ["ls"]).split(whereSeparator: \.isNewline).map(String.init)
-    }
 }
