@@ -55,13 +55,8 @@ package enum BackupsSystem: System {
             ]
         }
         // Hide the estate's files from plans, because they may contain sensitive data.
-        files.append(
-            File(
-                estate,
-                SealedText(secret: "the estate's files", Secret(JSONEncoder.fileText(design.directory))),
-                mode: "0600"
-            )
-        )
+        let sealed = Secret(JSONEncoder.fileText(design.directory))
+        files.append(File(estate, SealedText(secret: "the estate's files", sealed), mode: "0600"))
         return [
             .packages(Packages("backups", ["openssh-client", "restic"])),
             .directory(Directory(directory, mode: "0700")),
