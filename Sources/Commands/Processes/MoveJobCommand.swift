@@ -1,20 +1,19 @@
 import ArgumentParser
 import Operations
 
-/// `trivet move-job`, started on the estate's first host by `trivet move` and `trivet db follow`.
+/// `trivet move-job --watch`, started regularly by the agent of the estate's first host.
 struct MoveJobCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "move-job",
-        abstract: "Run one step of a migration on this host.",
-        discussion: "trivet starts it over SSH; there is no need to start it by hand.",
+        abstract: "Search the old copies of moved applications for writes.",
+        discussion: "The agent starts this command. You do not need to run it yourself.",
         shouldDisplay: false
     )
 
-    @Flag(help: "Search the old copies of moved applications for writes, as the agent does regularly.") var watch =
-        false
+    @Flag(help: "Store the results for the agent.") var watch = false
 
     func run() async throws {
-        if watch { return try await MoveJobProcess.watchOldCopies() }
-        try await MoveJobProcess.run(agent: AgentBridge())
+        guard watch else { throw ValidationError("--watch is required") }
+        try await MoveRequest.watchOldCopies()
     }
 }

@@ -1,7 +1,9 @@
 import AgentAPI
-import Hosts
+import Glibc
+package import Hosts
 import Import
 import Planning
+import Synchronization
 import Systems
 
 /// Performs one ``MoveRequest`` on the estate's first host.
@@ -114,7 +116,30 @@ struct MoveJob: Sendable {
     }
 }
 
-extension MoveRequest {
+extension MoveRequest: HostJob {
+    package typealias Event = String
+    package static let name = "move"
+
+    package func run(in job: HostJobContext<String>) async throws -> MoveReply {
+        var context = MoveContext(request: self)
+        context.send = { agentRequest in
+            let response = Mutex("")
+            try await job.agent?.send(agentRequest) { chunk in response.withLock { $0 += chunk } }
+            return response.withLock { $0 }
+        }
+        context.say = { line in
+            // A copy can take hours and can be resumed, so it ends once the operator has left.
+            if !job.report(line), action == .copy || action == .fetchImages { _exit(1) }
+        }
+        do { return try await MoveJob(context: context).run() } catch { throw Failure.of(error, while: "the move") }
+    }
+
+    /// Searches every watched old copy for writes, and stores the results for the agent.
+    package static func watchOldCopies() async throws {
+        let model = MoveContext(request: MoveRequest(action: .review, app: "", server: ""))
+        for watch in OldCopyWatch.all(like: model) { _ = try await watch.check(isThorough: false) }
+    }
+
     var lockHolder: LockHolder {
         var holder = LockHolder(who: operatorName, what: "trivet move \(app)")
         holder.host = host

@@ -1,9 +1,8 @@
 import Import
 import Planning
 
-/// The work that `trivet move-job` does on the estate's first host. It arrives as JSON on standard input. Both ends
-/// run the same binary, so the format can change freely.
-struct MoveRequest: Sendable, Codable {
+/// One step of a migration, which runs as a job on the estate's first host.
+package struct MoveRequest: Sendable, Codable {
     enum Action: Sendable, Codable, Equatable {
         /// Creates the host's SSH key for the old server.
         case createKey
@@ -62,7 +61,7 @@ struct MoveRequest: Sendable, Codable {
 }
 
 /// The result of a job. Each action sets only its own fields.
-struct MoveReply: Sendable, Codable {
+package struct MoveReply: Sendable, Codable {
     var publicKey: String?
     var location: MoveSide?
     /// The accepted decision to replace data that only the target had.
@@ -71,11 +70,4 @@ struct MoveReply: Sendable, Codable {
     var outageSeconds: Double?
     /// The changes that remain on the old server, each with the way to remove it.
     var leftovers: [String]?
-}
-
-/// One line of a job's output.
-enum MoveEvent: Sendable, Codable {
-    case progress(String)
-    case finished(MoveReply)
-    case failed(Failure)
 }

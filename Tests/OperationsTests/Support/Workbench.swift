@@ -103,11 +103,11 @@ final class FakePrograms: Programs {
         pieces: @escaping @Sendable () async -> [UInt8]?,
         onLine: @escaping @Sendable (String) async -> Void
     ) async -> Int32 {
-        // A build keeps its input open after the mark.
+        // A build and a job keep their input open after its end.
         var input: [UInt8] = []
         while let piece = await pieces() {
             input += piece
-            if piece == Array(ImageScript.mark.utf8) { break }
+            if piece == Array(ImageScript.mark.utf8) || piece == HostJobInput.end { break }
         }
         fed.withLock { [input] in $0 = input }
         return await follow(command, onLine: onLine)

@@ -1,0 +1,28 @@
+import ArgumentParser
+import DataStores
+import Hosts
+import Operations
+import Planning
+
+struct HostJobCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: HostJobProcess.commandName,
+        abstract: "Run the job that is requested on standard input.",
+        discussion: "Trivet starts this command on a host. You do not need to run it yourself.",
+        shouldDisplay: false
+    )
+
+    static var jobs: [any HostJob.Type] {
+        [MoveRequest.self]
+    }
+
+    @Argument(help: "The kind of job.") var name: String
+
+    func run() async throws {
+        guard let job = Self.jobs.first(where: { $0.name == name }) else {
+            throw Failure(.invalid, "there is no job named \(name)", next: "run `trivet apply`")
+        }
+        let hasSucceeded = await HostJobProcess.serve(job, agent: AgentBridge())
+        if !hasSucceeded { throw SilentExit(status: ExitCode.failed.rawValue) }
+    }
+}

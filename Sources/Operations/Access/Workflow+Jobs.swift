@@ -1,0 +1,66 @@
+import Escaping
+import Estate
+import Hosts
+import Planning
+import Synchronization
+import Systems
+import Timeouts
+import Workspace
+
+extension Workflow {
+    /// Runs a job over its own SSH connection, and returns its reply. It has no timeout.
+    ///
+    /// - Parameters:
+    ///   - data: returns the next bytes of the job's data stream, or nil after the last. If it throws, the job finds its
+    ///     input cut off.
+    ///   - stopping: whether to close the job's input. The job decides whether it stops for that.
+    ///   - lost: the error if no result arrives. It gets the host and the words of `ssh`.
+    /// - Throws: the job's `Fault`, or a ``Failure``.
+    func runJob<Job: HostJob>(
+        _ job: Job,
+        on host: Host,
+        data: @escaping @Sendable () async throws -> [UInt8]? = { nil },
+        stopping: @escaping @Sendable () -> Bool = { false },
+        ifLost lost: Failure,
+        onEvent: @escaping @Sendable (Job.Event) -> Void = { _ in }
+    ) async throws -> Job.Reply {
+        let local = try job.command(program: try await program(on: host))
+        // The end of the input follows the data.
+        let request = Mutex<[UInt8]?>(Array((local.input ?? "").utf8.dropLast(HostJobInput.end.count)))
+        let isSent = Mutex(false)
+        let pieces: @Sendable () async -> [UInt8]? = {
+            if let first = request.withLock({ $0.take() }) { return first }
+            while !stopping(), !isSent.withLock({ $0 }) {
+                guard case .success(let piece) = await Result.of({ try await data() }) else { return nil }
+                isSent.withLock { $0 = piece == nil }
+                // An empty frame would mark the end.
+                if piece?.isEmpty != true { return HostJobInput.frame(piece ?? []) }
+            }
+            while !stopping(), (try? await Task.sleep(for: .milliseconds(200))) != nil {}
+            return nil
+        }
+        let output = HostJobOutput<Job>()
+        _ = try await programs.feed(remote(local, on: host), pieces: pieces) { line in
+            if let event = output.read(line) { onEvent(event) }
+        }
+        return try output.reply(from: host.name, ifLost: lost)
+    }
+
+    private func remote(_ job: Command, on host: Host) -> Command {
+        // `setsid` protects the job from a Ctrl-C on the host itself.
+        let script = "exec env \(TimeoutFactor.variable)=\(TimeoutFactor.current) setsid --wait \(job)"
+        return workspace.connector.command(for: host, script: script)
+    }
+
+    /// Returns the path of this version of Trivet on the host. A session uploads it if another version is installed.
+    private func program(on host: Host) async throws -> String {
+        try await connections.withAny([host], fallback: false) { session in
+            try await session.hosts.run(
+                Command("sh", ["-c", "readlink /proc/$PPID/exe"]),
+                on: session.name,
+                "finding the trivet program failed",
+                next: "trivet apply"
+            ).output.bytes(before: "\n")
+        }
+    }
+}
