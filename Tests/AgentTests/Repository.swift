@@ -76,14 +76,21 @@ struct Repository {
         settings.hostData = [HostData("\(directory)/host data")]
         settings.without = without
         let config = VolumeConfig(engine: .directory, root: volumes ?? directory)
-        return try BackupJobRequest(
+        let request = BackupJobRequest(
             job,
             host: "kestrel",
             settings: settings,
             volumes: config,
             places: places ?? self.places
         )
-        .command()
+        return try Self.command(for: request)
+    }
+
+    /// The command that gives a job its request, and prints the job's messages on standard output.
+    static func command(for request: BackupJobRequest) throws -> Command {
+        let job = try request.command()
+        let script = "exec \"$@\" 2>&1 << END\n$0\nEND"
+        return Command("sh", ["-c", script, job.input ?? "", job.executable] + job.arguments)
     }
 
     /// Runs a job, and reads its output as the agent reads its log.

@@ -36,7 +36,7 @@ final class ResticFailureTests: Sendable {
             echo $holder
             until ls repository/locks | grep -qx '[0-9a-f]*'; do sleep 0.1; done
             { \(repository.text(save)); echo "status $?"; } > log 2>&1 &
-            until grep -qsE '^(lock:|status) ' log; do sleep 0.1; done
+            until grep -qsE 'lockWait|^status ' log; do sleep 0.1; done
             kill -KILL $holder
             wait
             cat log

@@ -75,7 +75,8 @@ final class VolumeVerificationTests: Sendable {
         let result = try await repository.run(
             Command("unshare", ["--mount", "sh", "-c", script, "\(repository.directory)/var"])
         )
-        #expect(result.succeeded && result.lines.last == "1 files restored, 1 identical to the current files")
+        let record = try Repository.record(of: .prove(item), output: result.output, status: result.status)
+        #expect(result.succeeded && record.words.hasSuffix("\n1 files restored, 1 identical to the current files"))
     }
 
     @Test func `a file whose name looks like a pattern is restored, and no other`() async throws {
@@ -103,7 +104,9 @@ final class VolumeVerificationTests: Sendable {
             volumes: ceph,
             places: repository.places
         )
-        #expect(try await repository.run(request.command()).output.contains("the volumes are not mounted"))
+        #expect(
+            try await repository.run(Repository.command(for: request)).output.contains("the volumes are not mounted")
+        )
         #expect(try FileSystem.names(in: mountPoint.path).isEmpty)
     }
 }

@@ -2,6 +2,7 @@ import DataStores
 import EngineTypes
 import Estate
 import FoundationEssentials
+import Hosts
 import Planning
 import Synchronization
 import Systems
@@ -35,11 +36,12 @@ import Testing
         }
 
         func run(_ command: Command, on host: String) async throws -> CommandResult {
-            if "\(command)".contains("/stopped") {
+            guard command.arguments.last == DumpSignal.name else { return try await estate.run(command, on: host) }
+            if command.input?.contains("proceed") == true {
                 replicasAtSignal.withLock { $0 = estate.now.services["site_web"]?.replicas }
             }
-            if "\(command)".contains("/decided") { isCancelled.withLock { $0 = true } }
-            return try await estate.run(command, on: host)
+            if command.input?.contains("cancel") == true { isCancelled.withLock { $0 = true } }
+            return CommandResult(status: 0, errors: HostJobMessage<DumpSignal>.finished(true).line)
         }
 
         func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {

@@ -255,6 +255,38 @@ import Testing
         #expect(BackupRecord(log: "\(Self.head)\n\(rest)", host: "a", isAlive: false)?.problem == problem)
     }
 
+    private static func line(_ event: BackupEvent) throws -> String {
+        #"{"event":{"_0":\#(String(decoding: try JSONEncoder().encode(event), as: UTF8.self))}}"#
+    }
+
+    @Test func `a log of events gives the same record as the text that earlier versions stored`() throws {
+        let stored = [
+            "moment: 7", "warning: a view", "lock: waiting for 1", "stage: loaded all", "amount: 2 GiB", "hm",
+        ]
+        let events: [BackupEvent] = [
+            .moment(7), .warning("a view"), .lockWait("waiting for 1"), .stage(DumpStage(name: "loaded", text: "all")),
+            .amount("2 GiB"), .output("hm"),
+        ]
+        let records = [stored, try events.map(Self.line)].map { lines in
+            BackupRecord(log: ([Self.head] + lines).joined(separator: "\n"), host: "a", isAlive: true)
+        }
+        let record = try #require(records[0])
+        #expect(records[1] == record)
+        #expect(record.stage?.awaitsStop == true && record.amount == "2 GiB" && record.lockWait == "waiting for 1")
+        #expect(record.warnings == ["a view"] && record.words == "hm")
+    }
+
+    @Test func `a program's output is not taken for a stage, and a long log keeps its warnings`() throws {
+        let progress: [BackupEvent] = (0..<100).map { .amount("\($0) B") }
+        let events: [BackupEvent] = [.warning("early")] + progress + [BackupEvent(printed: "stage: swapped")]
+        let fault = #"{"faulted":{"_0":{"status":1,"words":"it broke"}}}"#
+        let lines: [String] = [Self.head] + (try events.map(Self.line)) + [fault, "END 1797560009 1"]
+        let record = try #require(BackupRecord(log: lines.joined(separator: "\n"), host: "a", isAlive: false))
+        #expect(record.stage == nil)
+        #expect(record.warnings == ["early"])
+        #expect(record.problem == "stage: swapped\nit broke")
+    }
+
     @Test func `a short name matches databases and volumes, and a qualified name matches one item`() {
         let items = ["db/forum", "volume/forum", "volume/site_pages"].compactMap(BackupItem.init)
         #expect(BackupItem.named("site_pages", among: items).map(\.rawValue) == ["volume/site_pages"])

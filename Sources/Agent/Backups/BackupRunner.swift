@@ -39,13 +39,25 @@ struct BackupRunner: Sendable {
         }
         let command = try command(job, settings)
         try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
+        // Each start has its own file, because the unit of an earlier one may not have opened its request yet.
+        let request = "\(logs)/.request-\(UUID().uuidString)"
+        try HostFile.write(request, Array((command.input ?? "").utf8), mode: "0600", owner: nil, group: nil)
+        do {
+            try await start(job, running: [request, command.executable] + command.arguments)
+        } catch let failure as Planning.Failure where failure.kind != .timeout {
+            try? HostFile.remove(request)
+            throw failure
+        }
+    }
+
+    /// - Parameter arguments: the file with the request, and the command that reads it.
+    private func start(_ job: BackupJob, running arguments: [String]) async throws {
         var words = ""
         // Retry, because systemd keeps the previous job's unit loaded for a moment after it ends.
         for _ in 0..<20 {
             if let current = await records().first(where: \.isRunning) { throw busy("is running: \(current.job)") }
             let heading = try Heading(job)
-            let framed =
-                ["sh", "-c", Self.wrapperScript, "trivet-backup", heading.line, command.executable] + command.arguments
+            let framed = ["sh", "-c", Self.wrapperScript, "trivet-backup", heading.line] + arguments
             let result = try await unit.start(job, running: framed, log: "\(logs)/\(heading.log)")
             guard !result.succeeded else { return newest.put(heading) }
             words = Failure.tail(result.errors)
@@ -74,8 +86,9 @@ struct BackupRunner: Sendable {
     private static let wrapperScript = """
         trap : TERM
         printf '%s\\n' "$1"
-        shift
-        "$@"
+        request=$2
+        shift 2
+        { rm -f "$request"; "$@"; } < "$request"
         status=$?
         # restic does not wait for its ssh, which would leave the unit loaded.
         while pgrep -s 0 -x ssh > /dev/null; do sleep 0.1; done

@@ -13,7 +13,7 @@ struct HostJobCommand: AsyncParsableCommand {
     )
 
     static var jobs: [any HostJob.Type] {
-        [MoveRequest.self]
+        [BackupJobRequest.self, DumpSignal.self, MoveRequest.self]
     }
 
     @Argument(help: "The kind of job.") var name: String
@@ -22,7 +22,7 @@ struct HostJobCommand: AsyncParsableCommand {
         guard let job = Self.jobs.first(where: { $0.name == name }) else {
             throw Failure(.invalid, "there is no job named \(name)", next: "run `trivet apply`")
         }
-        let hasSucceeded = await HostJobProcess.serve(job, agent: AgentBridge())
-        if !hasSucceeded { throw SilentExit(status: ExitCode.failed.rawValue) }
+        let status = await HostJobProcess.serve(job, agent: AgentBridge())
+        if status != 0 { throw SilentExit(status: status) }
     }
 }

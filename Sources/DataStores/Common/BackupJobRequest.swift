@@ -1,12 +1,9 @@
 import Estate
-import FoundationEssentials
-package import Planning
+import Planning
 package import Systems
 
-/// The input of `trivet backup-job`, which an agent starts in a systemd unit for each backup, restore or test.
+/// The job that an agent starts in a systemd unit for each backup, restore or test.
 package struct BackupJobRequest: Sendable, Codable {
-    package static let commandName = "backup-job"
-
     package let job: BackupJob
     let host: String
     let settings: BackupSettings
@@ -22,7 +19,7 @@ package struct BackupJobRequest: Sendable, Codable {
         places: JobPlaces = JobPlaces()
     ) {
         var settings = settings
-        // Every user of the host can read a command line, and a server's address may contain a password.
+        // The request waits in a file until the job starts, and a server's address may contain a password.
         settings.target = settings.directory ?? ""
         settings.groups = nil
         settings.innerPaths = nil
@@ -32,15 +29,6 @@ package struct BackupJobRequest: Sendable, Codable {
         self.settings = settings
         self.volumes = volumes.map { VolumeConfig(engine: $0.engine, root: $0.root) }
         self.places = places
-    }
-
-    package init(argument: String) throws {
-        self = try StatusCoding.decoder().decode(Self.self, from: Data(argument.utf8))
-    }
-
-    package func command() throws -> Command {
-        let argument = String(decoding: try StatusCoding.encoder().encode(self), as: UTF8.self)
-        return Command(places.program, [Self.commandName, argument])
     }
 }
 

@@ -9,7 +9,7 @@ struct DumpBackup {
     let item: BackupItem
     let context: JobContext
 
-    private var markers: DumpMarkers { DumpMarkers(context: context) }
+    private var markers: DumpMarkers { DumpMarkers(root: context.places.root) }
 
     func run() async throws {
         let server = try await ContainerServer.find(item.service, in: context)
@@ -29,7 +29,7 @@ struct DumpBackup {
         progress: @escaping @Sendable (String) -> Void = { _ in },
         approve: (DumpContents) throws -> Void = { _ in }
     ) async throws -> [String] {
-        try await markers.withJobDirectory("save") { directory in
+        try await markers.withJobDirectory("save", in: context) { directory in
             // restic takes the end of its input for the end of the dump, even if this process has crashed. The saving
             // step therefore kills restic first, unless this file exists.
             let approval = "\(directory)/approved"

@@ -16,17 +16,17 @@ struct DumpRestore {
     let context: JobContext
 
     private var log: JobLog { context.log }
-    private var markers: DumpMarkers { DumpMarkers(context: context) }
+    private var markers: DumpMarkers { DumpMarkers(root: context.places.root) }
     private var service: String { restore.item.service }
 
     func run() async throws {
-        try await markers.withJobDirectory(restore.into) { signals in
-            log.stage("loading", "loading the dump beside the current data")
+        try await markers.withJobDirectory(restore.into, in: context) { _ in
+            log.stage(.loading, "loading the dump beside the current data")
             let trial = try await JobFailure.reporting(Self.unchanged) { try await makeTrial() }
             let swap = DumpSwap(trial: trial, previous: restore.previousDump, aside: Self.asideName)
             let prepared: Preparation
             do {
-                prepared = try await prepare(trial, signals: signals)
+                prepared = try await prepare(trial)
             } catch {
                 await Task { [server = trial.server] in try? await server.discardLoad() }.value
                 throw JobFailure(error, status: Self.unchanged)
@@ -60,19 +60,18 @@ struct DumpRestore {
     }
 
     /// Does everything that comes before the first change to the current data.
-    private func prepare(_ trial: DumpTrial, signals: String) async throws -> Preparation {
+    private func prepare(_ trial: DumpTrial) async throws -> Preparation {
         let loaded = try await trial.run()
         await report(loaded, of: trial)
-        if restore.awaitsStop == true { try await awaitStop("\(signals)/stopped") }
-        log.stage("saving", "backing up the current data")
+        if restore.awaitsStop == true { try await awaitStop() }
+        log.stage(.saving, "backing up the current data")
         let warnings: [String]
         do {
             warnings = try await DumpBackup(item: restore.previousDump, context: context).save(from: trial.server)
         } catch {
             throw JobFailure("the current data could not be backed up\n\(JobFailure(error).words)")
         }
-        // The command line creates the same directory to cancel the restore. Only one of the two succeeds.
-        try await context.run(Command("mkdir", ["\(signals)/decided"]))
+        guard try markers.claim(.decided, of: restore.into) else { throw JobFailure("the restore was cancelled") }
         let lacksHistory = warnings.contains { $0.hasBytePrefix("\(BackupRecord.warningPrefix)the history ") }
         return Preparation(method: loaded.method, isPreviousComplete: !lacksHistory)
     }
@@ -84,13 +83,13 @@ struct DumpRestore {
         let current = try? await trial.server.count(existing: trial.databases)
         let losesRows = loaded.count.rows < ((current?.rows ?? 0) + 1) / 2
         let comparison = current.map { ", against \($0) now" } ?? ""
-        log.stage(losesRows ? "smaller" : "loaded", "the dump loads: \(loaded.count)\(comparison)")
+        log.stage(losesRows ? .smaller : .loaded, "the dump loads: \(loaded.count)\(comparison)")
     }
 
     /// Waits until the command line has stopped the stack's other services.
-    private func awaitStop(_ signal: String) async throws {
+    private func awaitStop() async throws {
         let deadline = TaskClock.now + TimeoutFactor.stretch(.seconds(1800))
-        while !HostFile.exists(signal) {
+        while !markers.has(.stopped, restore.into) {
             guard TaskClock.now < deadline else {
                 throw JobFailure("the stack's services were not stopped within half an hour")
             }
@@ -100,7 +99,7 @@ struct DumpRestore {
 
     /// An interrupted swap goes on inside the container, so it leaves the marker and the loaded databases in place.
     private func replaceData(with swap: DumpSwap, _ method: DumpTrial.Outcome.Method) async throws {
-        log.stage("swapping", "putting the dump into place")
+        log.stage(.swapping, "putting the dump into place")
         let marker = markers.unfinishedRestore(on: swap.trial.server)
         let earlierBackup = HostFile.text(marker)?.bytes(before: "\n")
         if let earlierBackup {
@@ -130,8 +129,8 @@ struct DumpRestore {
             log.warn("the step after the swap failed: \(Self.firstLine(of: error))")
         }
         // An older dump may be much smaller than the newest one.
-        try? HostFile.write(markers.acceptance(of: service), [])
-        log.stage("swapped", "testing the backup of the replaced data")
+        try? markers.acceptSmallerDump(of: service)
+        log.stage(.swapped, "testing the backup of the replaced data")
         try? await server.discardLoad()
         if case .overwrite = prepared.method, server.engine == .mariadb { return }
         await dropReplacedData(of: swap, prepared)

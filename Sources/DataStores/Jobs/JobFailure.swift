@@ -1,7 +1,7 @@
 import Planning
 
 /// Ends a backup job. ``BackupRecord/problem`` explains the status to the operator.
-package struct JobFailure: Error, Sendable {
+package struct JobFailure: Error, Sendable, Codable {
     /// One of ``BackupCommands/Status``, or the exit status of the program that failed.
     package var status: Int
     /// The cause, unless the status says it all or the job's log already has it.

@@ -3,17 +3,38 @@ import Planning
 import Synchronization
 import Systems
 
-/// The output of a backup job. ``BackupRecord`` reads it back.
+/// The reports of a job. A backup job's become its ``BackupRecord``.
 package struct JobLog: Sendable {
-    let say: @Sendable (String) -> Void
+    /// Takes text from the job or from one of its programs.
+    var say: @Sendable (String) -> Void
+    private var report: @Sendable (BackupEvent) -> Void
 
-    package init(_ say: @escaping @Sendable (String) -> Void) { self.say = say }
+    /// Creates a log for a person, which shows no progress.
+    package init(_ say: @escaping @Sendable (String) -> Void) {
+        self.say = say
+        report = { event in
+            if case .warning(let text) = event { say(BackupRecord.warningPrefix + text) }
+            if case .lockWait(let text?) = event { say(text) }
+        }
+    }
 
-    func warn(_ text: String) { say(BackupRecord.warningPrefix + text) }
+    /// Returns a log that turns everything into events.
+    static func reporting(to report: @escaping @Sendable (BackupEvent) -> Void) -> JobLog {
+        var log = JobLog { text in
+            for line in text.split(whereSeparator: \.isNewline) { report(BackupEvent(printed: String(line))) }
+        }
+        log.report = report
+        return log
+    }
 
-    func progress(_ text: String) { say(BackupRecord.amountPrefix + text) }
+    func warn(_ text: String) { report(.warning(text)) }
 
-    func stage(_ name: String, _ text: String) { say(DumpStage(name: name, text: text).line) }
+    func progress(_ text: String) { report(.amount(text)) }
+
+    func stage(_ step: DumpStage.Step, _ text: String) { report(.stage(DumpStage(name: step.rawValue, text: text))) }
+
+    /// - Parameter lock: the repository lock for which the job waits, or nil once it no longer does.
+    func wait(for lock: String?) { report(.lockWait(lock.map { "waiting for \($0)" })) }
 
     /// Reports the rows of a restore test, and fails it if they are fewer than half of those in the previous test.
     func confirm(rows: Int, details: String = "", previous: Int?) throws {

@@ -17,9 +17,9 @@ extension ResticRepository {
     func awaitLocks(_ kind: LockKind, atMost limit: Duration? = nil) async throws {
         let start = TaskClock.now
         var shown: String?
-        defer { if shown != nil { log.say("\(BackupRecord.lockPrefix)no longer waiting") } }
+        defer { if shown != nil { log.wait(for: nil) } }
         while let lock = try await blockingLock(kind) {
-            if lock != shown { log.say("\(BackupRecord.lockPrefix)waiting for \(lock)") }
+            if lock != shown { log.wait(for: lock) }
             shown = lock
             let waited = TaskClock.now - start
             if let limit, waited >= limit { return }

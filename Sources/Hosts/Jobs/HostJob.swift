@@ -16,6 +16,9 @@ package protocol HostJob: Sendable, Codable {
     static var name: String { get }
 
     func run(in context: HostJobContext<Event>) async throws -> Reply
+
+    /// The process's exit status after a fault. It is 1 by default.
+    static func exitStatus(for fault: Fault) -> Int32
 }
 
 /// The reply of a job that has nothing to return.
@@ -46,11 +49,15 @@ package enum HostJobMessage<Job: HostJob>: Sendable, Codable {
 }
 
 extension HostJob {
+    package static func exitStatus(for fault: Fault) -> Int32 { 1 }
+
     /// The command that runs the job without a data stream.
     ///
     /// - Parameter program: by default, the program that starts the command, such as a host's session.
     package func command(program: String? = nil, timeout: Double = 60) throws -> Command {
-        let input = HostJobInput.frame(Array(try JSONEncoder().encode(self))) + HostJobInput.end
+        let encoder = JSONEncoder()
+        encoder.dateEncodingStrategy = .iso8601
+        let input = HostJobInput.frame(Array(try encoder.encode(self))) + HostJobInput.end
         return Command(
             program ?? OwnBinary.path,
             [HostJobProcess.commandName, Self.name],

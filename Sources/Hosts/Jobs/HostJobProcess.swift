@@ -9,8 +9,8 @@ package enum HostJobProcess {
     package static let commandName = "host-job"
     private static let output = Mutex(FileDescriptor.standardError)
 
-    /// Runs the job that standard input requests, and returns whether it has succeeded.
-    package static func serve<Job: HostJob>(_ type: Job.Type, agent: any AgentGateway) async -> Bool {
+    /// Runs the job that standard input requests, and returns the exit status.
+    package static func serve<Job: HostJob>(_ type: Job.Type, agent: any AgentGateway) async -> Int32 {
         // A job must outlive the operator's connection. Unlike SIG_IGN, a handler is not inherited by children.
         signal(SIGHUP) { _ in }
         signal(SIGPIPE) { _ in }
@@ -25,25 +25,26 @@ package enum HostJobProcess {
         from input: HostJobInput,
         agent: (any AgentGateway)?,
         write: @escaping @Sendable (String) -> Bool
-    ) async -> Bool {
+    ) async -> Int32 {
         let context = HostJobContext<Job.Event>(
             read: { try await input.next() },
             isAbandoned: { input.isClosed },
             agent: agent,
             deliver: { write(HostJobMessage<Job>.event($0).line) }
         )
-        let last: HostJobMessage<Job>
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
         do {
-            let job = try JSONDecoder().decode(type, from: Data(try await input.next() ?? []))
+            let job = try decoder.decode(type, from: Data(try await input.next() ?? []))
             let reply = try await job.run(in: context)
             _ = write(HostJobMessage<Job>.finished(reply).line)
-            return true
+            return 0
         } catch let fault as Job.Fault {
-            last = .faulted(fault)
+            _ = write(HostJobMessage<Job>.faulted(fault).line)
+            return Job.exitStatus(for: fault)
         } catch {
-            last = .failed(Failure.of(error, while: "the \(Job.name) job"))
+            _ = write(HostJobMessage<Job>.failed(Failure.of(error, while: "the \(Job.name) job")).line)
+            return 1
         }
-        _ = write(last.line)
-        return false
     }
 }

@@ -1,3 +1,4 @@
+import DataStores
 import EngineTypes
 import Estate
 import FoundationEssentials
@@ -73,9 +74,7 @@ extension BackupClient {
         try await connections.withAll(chosen) { sessions in
             for host in hosts {
                 for item in items where item.kind == .dump && host.offers.contains(item) {
-                    let result = try await sessions.run(DumpSignals.acceptSmaller(item), on: host.host)
-                    guard !result.succeeded else { continue }
-                    throw Failure(.refused, "accepting \(item) failed", host: host.host, words: result.errors)
+                    _ = try await sessions.runJob(DumpSignal.acceptSmaller(item), on: host.host)
                 }
             }
         }

@@ -1,6 +1,7 @@
 import AgentAPI
 import DataStores
 import Escaping
+import Hosts
 import Planning
 import Systems
 
@@ -56,7 +57,7 @@ struct DumpJob: Sendable {
         let isSignalled: Bool
         do {
             // The signal fails only if the job has stopped waiting for it.
-            isSignalled = try await hosts.run(DumpSignals.proceed(restore), on: host).succeeded
+            isSignalled = try await hosts.runJob(DumpSignal.proceed(restore), on: host)
         } catch {
             throw await abandon(after: error, mayHaveSwapped: true)
         }
@@ -75,7 +76,7 @@ struct DumpJob: Sendable {
 
     /// Ends the job, and returns whether that happened before its swap began.
     @discardableResult
-    func cancel() async -> Bool { (try? await hosts.run(DumpSignals.cancel(restore), on: host))?.succeeded == true }
+    func cancel() async -> Bool { (try? await hosts.runJob(DumpSignal.cancel(restore), on: host)) == true }
 
     func abandon(after error: any Error, mayHaveSwapped: Bool) async -> Fault {
         let isCancelled = await cancel()
@@ -121,7 +122,7 @@ extension DumpJob {
         }
         for record in report.records where record.isRunning {
             guard case .restore(let earlier) = record.job, earlier.awaitsStop == true else { continue }
-            _ = try await hosts.run(DumpSignals.cancel(earlier), on: host)
+            _ = try await hosts.runJob(DumpSignal.cancel(earlier), on: host)
         }
         return host
     }

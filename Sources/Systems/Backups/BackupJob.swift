@@ -55,7 +55,7 @@ package struct BackupRestore: Sendable, Equatable, Codable {
     package var isInPlace: Bool?
     /// The time up to which the binary log is replayed, for a point-in-time restore of a database.
     package var until: Date?
-    /// Whether the restore of a dump waits for ``DumpSignals/proceed(_:)`` before it swaps the data. Version 0.2.0
+    /// Whether the restore of a dump waits for a `DumpSignal` before it swaps the data. Version 0.2.0
     /// stops the stack's services before it starts the job.
     package var awaitsStop: Bool?
 
@@ -126,16 +126,14 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     package static let warningPrefix = "warning: "
     /// The start of the warning about a backup that does not show its files at one moment.
     package static let changingWarning = "its files were read while they changed, so a database in it may not restore"
-    package static let lockPrefix = "lock: "
-    package static let amountPrefix = "amount: "
-    private static let momentPrefix = "moment: "
     private static let mostWarnings = 20
 
     /// Parses a backup job's log.
     ///
     /// - Parameter isAlive: whether a job is running on the host. If not, a log without an end line was interrupted.
     package init?(log: String, host: String, isAlive: Bool) {
-        let lines = log.split(whereSeparator: \.isNewline)
+        // A message may contain other line breaks of Unicode.
+        let lines = log.utf8.split(separator: UInt8(ascii: "\n")).map { Substring($0) }
         let head = lines.first?.split(separator: " ", maxSplits: 2) ?? []
         guard head.count == 3, head[0] == Self.begin, let began = Double(head[1]),
             let job = try? StatusCoding.decoder().decode(BackupJob.self, from: Data(head[2].utf8))
@@ -149,43 +147,33 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             status = Int(tail[2])
         }
         isRunning = ended == nil && isAlive
-        warnings = Self.warnings(in: lines)
-        if isRunning, let last = lines.last(where: { $0.hasPrefix(Self.lockPrefix) }) {
-            let state = String(last.dropFirst(Self.lockPrefix.count))
-            lockWait = state.hasPrefix("waiting") ? state : nil
-        }
-        stage = lines.reversed().lazy.compactMap(DumpStage.init).first
-        if isRunning { amount = Self.amount(in: lines) }
-        let seconds = lines.first { $0.hasPrefix(Self.momentPrefix) }?.dropFirst(Self.momentPrefix.count)
-        moment = seconds.flatMap { Double($0) }.map(Date.init(timeIntervalSince1970:))
-        let reports = [Self.warningPrefix, Self.lockPrefix, Self.amountPrefix, Self.momentPrefix, DumpStage.prefix]
-        let output = lines.dropFirst().filter { line in !reports.contains { line.hasPrefix($0) } }
-        var said: [String] = []
-        // Read only the last lines, because earlier ones report outdated progress.
-        for line in output.suffix(12) where !line.hasPrefix("\(Self.end) ") {
-            guard let message = Restic.Message(line) else {
-                said.append(String(line))
-                continue
+        words = ""
+        let body = lines.dropFirst().filter { !$0.hasPrefix("\(Self.end) ") }
+        add(BackupEvent.all(in: body))
+    }
+
+    private mutating func add(_ events: [BackupEvent]) {
+        var (said, warned): ([String?], [String]) = ([], [])
+        for event in events {
+            switch event {
+            case .output(let line): said.append(line)
+            case .figures(let share, let bytesRead, let bytesAdded):
+                (progress, read, added) = (share ?? progress, bytesRead ?? read, bytesAdded ?? added)
+                // Progress makes the output before it outdated.
+                said.append(nil)
+            case .amount(let text): amount = text
+            case .warning(let text): warned.append(text)
+            case .lockWait(let text): lockWait = text
+            case .moment(let seconds): moment = moment ?? Date(timeIntervalSince1970: seconds)
+            // An amount ends with its stage.
+            case .stage(let next): (stage, amount) = (next, nil)
             }
-            progress = message.progress ?? progress
-            read = message.read ?? read
-            added = message.added ?? added
-            if let problem = message.problem { said.append(problem) }
         }
-        words = said.suffix(6).joined(separator: "\n")
-    }
-
-    /// An amount ends with its stage.
-    private static func amount(in lines: [Substring]) -> String? {
-        let last = lines.last { $0.hasPrefix(amountPrefix) || $0.hasPrefix(DumpStage.prefix) }
-        guard let last, last.hasPrefix(amountPrefix) else { return nil }
-        return String(last.dropFirst(amountPrefix.count))
-    }
-
-    private static func warnings(in lines: [Substring]) -> [String]? {
-        let all = lines.filter { $0.hasPrefix(warningPrefix) }.map { String($0.dropFirst(warningPrefix.count)) }
-        guard all.count > mostWarnings else { return all.isEmpty ? nil : all }
-        return Array(all.prefix(mostWarnings)) + ["there are \(all.count - mostWarnings) more warnings"]
+        if !isRunning { (lockWait, amount) = (nil, nil) }
+        words = said.suffix(BackupEvent.recentCount).compactMap(\.self).suffix(6).joined(separator: "\n")
+        let hidden = warned.count - Self.mostWarnings
+        if hidden > 0 { warned = Array(warned.prefix(Self.mostWarnings)) + ["there are \(hidden) more warnings"] }
+        warnings = warned.isEmpty ? nil : warned
     }
 
     var wasInterrupted: Bool { !isRunning && status == nil }

@@ -1,4 +1,3 @@
-import DataStores
 import Engines
 import Estate
 import FoundationEssentials
@@ -7,6 +6,7 @@ import Planning
 import TestSupport
 import Testing
 
+@testable import DataStores
 @testable import Systems
 
 /// A real database server in `Tests/Doubles/database-container`, with a real repository and the hosts' own jobs.
@@ -106,10 +106,10 @@ struct DatabaseContainer {
         return wrapped
     }
 
-    func signal(_ command: Command) async throws -> Bool {
-        var command = command
-        command.environment = variables
-        return try await Shell.run(command).succeeded
+    func signal(_ signal: DumpSignal) async throws -> Bool {
+        var signal = signal
+        signal.root = root.path
+        return try await signal.run(in: HostJobContext())
     }
 
     /// Runs a job. Its output also goes to the file `log`, for tests that follow it.

@@ -1,3 +1,4 @@
+import DataStores
 import EngineTypes
 import Estate
 import Hosts
@@ -141,7 +142,7 @@ struct PostgresDumpTests {
             #expect(try await server.save().problem?.contains("--accept-smaller") == true)
             #expect(try await server.repository.snapshots().count == 1)
 
-            #expect(try await server.signal(DumpSignals.acceptSmaller(DatabaseContainer.item)))
+            #expect(try await server.signal(DumpSignal.acceptSmaller(DatabaseContainer.item)))
             #expect(try await server.save().problem == nil)
             #expect(try await server.prove(rows: 1000).status == BackupCommands.Status.differs)
             try server.root.write(["image-is-broken": ""])
@@ -158,10 +159,10 @@ struct PostgresDumpTests {
             waiting.awaitsStop = true
             let request = waiting
             async let record = server.restore(request)
-            let awaitLoad = #"until grep -q '^stage: loaded' "$0"; do sleep 0.1; done"#
+            let awaitLoad = #"until grep -q '"name":"loaded"' "$0"; do sleep 0.1; done"#
             try await Shell.check(Command("sh", ["-c", awaitLoad, server.root["log"]], timeout: 300))
             try await server.sql("UPDATE page SET t = 'last write'")
-            #expect(try await server.signal(DumpSignals.proceed(request)))
+            #expect(try await server.signal(DumpSignal.proceed(request)))
             #expect(try await record.stage?.isSwapped == true)
             #expect(try await server.sql("SELECT t FROM page") == ["saved"])
             let previous = try await server.request(request.previousDump).snapshot

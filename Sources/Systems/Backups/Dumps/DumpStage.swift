@@ -1,10 +1,15 @@
-import Escaping
-
-/// The progress of a dump's restore, as the job writes it into its log.
+/// How far the restore of a dump has come.
 package struct DumpStage: Sendable, Equatable, Codable {
-    static let prefix = "stage: "
+    package enum Step: String, Sendable {
+        case loading
+        /// The dump has loaded, and the job waits for the stack's services to stop.
+        case loaded
+        /// The same, but the dump has less than half as many rows as the current data.
+        case smaller
+        case saving, swapping, swapped
+    }
 
-    /// `loading`, `loaded` or `smaller`, `saving`, `swapping`, and `swapped`.
+    /// The name of a ``Step``. Another version's agent may report one that this version does not know.
     package var name: String
     /// The same in words, with figures.
     package var text: String
@@ -14,19 +19,11 @@ package struct DumpStage: Sendable, Equatable, Codable {
         self.text = text
     }
 
-    init?(line: Substring) {
-        guard line.hasBytePrefix(Self.prefix) else { return nil }
-        let rest = line.trimmingBytePrefix(Self.prefix)
-        self.init(name: rest.bytes(before: " "), text: rest.bytes(after: " ") ?? "")
-    }
+    private var step: Step? { Step(rawValue: name) }
 
-    package var line: String { "\(Self.prefix)\(name) \(text)" }
-
-    /// Whether the dump has loaded, and the job waits for the stack's services to stop.
-    package var awaitsStop: Bool { name == "loaded" || losesRows }
-    /// Whether the loaded dump has less than half as many rows as the current data.
-    package var losesRows: Bool { name == "smaller" }
+    package var awaitsStop: Bool { step == .loaded || losesRows }
+    package var losesRows: Bool { step == .smaller }
     /// Whether the restored data is in place.
-    package var isSwapped: Bool { name == "swapped" }
-    package var hasBegunToSwap: Bool { name == "swapping" || isSwapped }
+    package var isSwapped: Bool { step == .swapped }
+    package var hasBegunToSwap: Bool { step == .swapping || isSwapped }
 }

@@ -1,34 +1,39 @@
 import Dispatch
 import Engines
 import Glibc
-import Hosts
-import Planning
-import Systems
+package import Hosts
+package import Planning
+package import Systems
 
-/// The process `trivet backup-job`. Every job can be interrupted and run again.
-package struct BackupJobProcess: Sendable {
-    private let context: JobContext
-    private var repository: ResticRepository { context.repository }
+/// Every backup job can be interrupted and run again.
+extension BackupJobRequest: HostJob {
+    package typealias Fault = JobFailure
+    package static let name = "backup"
 
-    package init(_ request: BackupJobRequest) {
-        context = JobContext(request: request, log: JobLog { try? StandardStreams.write(Array("\($0)\n".utf8)) })
-    }
+    /// The last line of the job's log records it, as it does the status of a job that was killed.
+    package static func exitStatus(for fault: JobFailure) -> Int32 { Int32(clamping: fault.status) }
 
-    /// Runs the job, and returns its exit status. SIGTERM cancels the job, so that it can remove its temporary data.
-    package func run() async -> Int32 {
+    package func command() throws -> Command { try command(program: places.program, timeout: 60) }
+
+    /// SIGTERM cancels the job, so that it can remove its temporary data.
+    package func run(in job: HostJobContext<BackupEvent>) async throws -> NoReply {
+        let context = JobContext(request: self, log: JobLog.reporting { job.report($0) })
         signal(SIGTERM, SIG_IGN)
-        let work = Task { try await perform() }
+        let work = Task { try await BackupWork(context: context).perform() }
         let termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
         termination.setEventHandler { work.cancel() }
         termination.resume()
         defer { termination.cancel() }
-        guard case .failure(let error) = await work.result else { return 0 }
-        let failure = work.isCancelled ? JobFailure(128 + Int(SIGTERM), "the job was stopped") : JobFailure(error)
-        if !failure.words.isEmpty { context.log.say(failure.words) }
-        return Int32(failure.status)
+        guard case .failure(let error) = await work.result else { return NoReply() }
+        throw work.isCancelled ? JobFailure(128 + Int(SIGTERM), "the job was stopped") : JobFailure(error)
     }
+}
 
-    private func perform() async throws {
+private struct BackupWork: Sendable {
+    let context: JobContext
+    private var repository: ResticRepository { context.repository }
+
+    func perform() async throws {
         switch context.request.job {
         case .tidy: try await Pruning(repository: repository).run(context.settings)
         case .check(let part): try await repository.check(part: part)
