@@ -79,7 +79,7 @@ package struct TrivetCommand: AsyncParsableCommand {
         AgentCommand.self, RouterCommand.self, HostSessionCommand.self, VolumeStandInCommand.self,
         DatabaseChangesCommand.self, HandOverLeadCommand.self, RequestRecorderCommand.self, EdgeStandInCommand.self,
         DNSChallengeCommand.self, MoveJobCommand.self, PostgresRouterCommand.self,
-        PostgresLoadCommand.self, PostgresUnloadCommand.self, VolumeFilesCommand.self, HostJobCommand.self,
+        VolumeFilesCommand.self, HostJobCommand.self,
     ]
 
     package init() {}

@@ -58,8 +58,8 @@ package struct ContainerPostgres: Sendable {
         command("dump_one", [database] + (withRows ? [] : ["--schema-only"]))
     }
 
-    /// Creates the database ``loading`` with the locale of another, and returns the command that fills it with the output
-    /// of ``PostgresUnload``.
+    /// Creates the database ``loading`` with the locale of another, and returns the command that fills it with the SQL of
+    /// a ``PostgresTransfer``.
     ///
     /// - Parameter dumpedOwner: the database's owner in the estate.
     package func beginLoad(like model: ContainerDatabase, from dumpedOwner: String) async throws -> Command {

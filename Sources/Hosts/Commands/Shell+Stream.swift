@@ -87,6 +87,54 @@ extension Shell {
         return status
     }
 
+    /// Runs a command while `pieces` supplies its input, and passes its output to `onBytes`. The command need not read
+    /// all of its input.
+    ///
+    /// - Parameter pieces: returns the next bytes, or nil at the end. Its error is thrown once the command has ended.
+    /// - Returns: the exit status, or 128 + n after signal n.
+    package static func filter(
+        through command: Command,
+        pieces: @escaping @Sendable () async throws -> [UInt8]?,
+        onError: @escaping @Sendable (String) -> Void,
+        onBytes: ([UInt8]) async throws -> Void
+    ) async throws -> Int32 {
+        try Task.checkCancellation()
+        ignoreBrokenPipes
+        let environment = environment(of: command)
+        let result = try await Subprocess.run(
+            await executable(of: command, in: environment),
+            arguments: Arguments(command.arguments),
+            environment: environment,
+            platformOptions: interrupting,
+            input: .inputWriter,
+            output: .sequence,
+            error: .sequence
+        ) { process -> (any Error)? in
+            async let errors: Void = passLines(of: process.standardError, to: onError)
+            async let inputError: (any Error)? = pass(pieces, to: process.standardInputWriter)
+            for try await buffer in process.standardOutput { try await onBytes(bytes(of: buffer)) }
+            try await errors
+            return await inputError
+        }
+        try Task.checkCancellation()
+        if let error = result.closureResult { throw error }
+        return status(of: result.terminationStatus)
+    }
+
+    /// Returns the error of `pieces`. A failed write means that the command has exited, which its status explains.
+    private static func pass(_ pieces: @Sendable () async throws -> [UInt8]?, to writer: StandardInputWriter) async
+        -> (any Error)?
+    {
+        var failure: (any Error)?
+        do {
+            while let piece = try await pieces(), (try? await writer.write(piece)) == piece.count {}
+        } catch {
+            failure = error
+        }
+        try? await writer.finish()
+        return failure
+    }
+
     /// Ends a command with SIGINT, on which restic removes its lock.
     private static var interrupting: PlatformOptions {
         var options = PlatformOptions()

@@ -46,6 +46,25 @@ extension Workflow {
         return try output.reply(from: host.name, ifLost: lost)
     }
 
+    /// Runs a job that has no data stream, and passes its standard output to `onBytes`. Only the reply shows that those
+    /// bytes were complete.
+    func readJob<Job: HostJob>(
+        _ job: Job,
+        on host: Host,
+        ifLost lost: Failure,
+        onBytes: ([UInt8]) async throws -> Void
+    ) async throws -> Job.Reply {
+        let local = try job.command(program: try await program(on: host))
+        let output = HostJobOutput<Job>()
+        _ = try await programs.read(
+            from: remote(local, on: host),
+            input: Array((local.input ?? "").utf8),
+            onLine: { _ = output.read($0) },
+            onBytes: onBytes
+        )
+        return try output.reply(from: host.name, ifLost: lost)
+    }
+
     private func remote(_ job: Command, on host: Host) -> Command {
         // `setsid` protects the job from a Ctrl-C on the host itself.
         let script = "exec env \(TimeoutFactor.variable)=\(TimeoutFactor.current) setsid --wait \(job)"

@@ -32,16 +32,37 @@ struct LoadedDatabase: Workflow {
         return "\(replacement.name) is loaded"
     }
 
-    /// Returns the next step for the words with which the load has failed.
-    func advice(after words: String) -> String {
-        let remedies: KeyValuePairs = [
-            "server version mismatch": "dump it as SQL with that server's own `pg_dump`, and load the file",
-            "unsupported version": "convert the archive to SQL with a newer `pg_restore --file -`, and load that",
-            "cannot install the extension": "keep this database in its stack: see docs/guides/stack-databases.md",
-            "extension":
-                "list it under `postgres.databases.\(replacement.name).extensions`, and run `trivet apply --skip stacks`",
-            "ERROR:  role ": "add that user under `postgres.users`, and run `trivet apply --skip stacks`",
-        ]
-        return remedies.first { words.containsBytes($0.key) }?.value ?? "correct that in the source, and try again"
+    /// The target of the transfer that loads it.
+    var target: PostgresTransfer.Target { .estate(like: replacement.name, name: name) }
+
+    /// Returns the next step after a failed load.
+    func advice(after cause: PostgresFault.Cause) -> String {
+        switch cause {
+        case .newerServer: "dump it as SQL with that server's own `pg_dump`, and load the file"
+        case .newerArchive: "convert the archive to SQL with a newer `pg_restore --file -`, and load that"
+        case .unavailableExtension: "keep this database in its stack: see docs/guides/stack-databases.md"
+        case .missingExtension:
+            "list it under `postgres.databases.\(replacement.name).extensions`, and run `trivet apply --skip stacks`"
+        case .missingRole: "add that user under `postgres.users`, and run `trivet apply --skip stacks`"
+        case .other: "correct that in the source, and try again"
+        }
+    }
+}
+
+extension PostgresTransfer {
+    static let lost = Failure(.unreachable, "the connection has ended too early", next: "run the same command again")
+
+    /// Returns the operator's error for any error of a transfer.
+    ///
+    /// - Parameter advice: returns the next step if PostgreSQL itself has failed.
+    static func failure(_ error: any Error, _ what: String, on host: String, advice: (PostgresFault.Cause) -> String)
+        -> Failure
+    {
+        if let fault = error as? PostgresFault {
+            return Failure(.refused, what, host: host, words: fault.words, next: advice(fault.cause))
+        }
+        let cause = Failure.of(error, while: "the transfer")
+        let words: String = [cause.what, cause.words].compactMap(\.self).joined(separator: "\n")
+        return Failure(.refused, what, host: cause.host ?? host, words: words, next: cause.next ?? lost.next)
     }
 }

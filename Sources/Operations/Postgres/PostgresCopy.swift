@@ -4,6 +4,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Synchronization
 import Systems
 import Workspace
 
@@ -12,6 +13,8 @@ struct PostgresCopy: Workflow {
     let inContainer: ContainerDatabase
     /// The warnings about how the estate's server differs from the container's, such as in its locale.
     let differences: [String]
+    /// Whether the operator has pressed Ctrl-C, which ends a transfer.
+    var isStopping: @Sendable () -> Bool = { false }
 
     private let access: PostgresAccess
     private let isBack: Bool
@@ -74,8 +77,7 @@ struct PostgresCopy: Workflow {
         do {
             let loader = try await container.beginLoad(like: inContainer, from: owner)
             try await copy(from: side(inEstate: database), to: loaded) {
-                let dump = PostgresUnload(database, on: member.name).command
-                try await pipe(dump, on: member, to: loader, on: containerHost) { _ in
+                try await transfer(.estate(database: database), to: .container(loader)) { _ in
                     "trivet logs \(container.service)"
                 }
             }
@@ -91,17 +93,16 @@ struct PostgresCopy: Workflow {
     }
 
     private func load(_ target: LoadedDatabase, withRows: Bool) async throws {
-        let loader = PostgresLoad(for: database, into: target.name, on: member.name).fromInput
         let dump = container.dump(of: inContainer.name, withRows: withRows)
-        try await pipe(dump, on: containerHost, to: loader, on: member, isQuiet: !withRows, advice: target.advice)
+        try await transfer(.container(dump), to: target.target, isQuiet: !withRows, advice: target.advice)
     }
 
-    private func copy(from source: CopiedDatabase, to target: CopiedDatabase, by transfer: () async throws -> Void)
+    private func copy(from source: CopiedDatabase, to target: CopiedDatabase, by body: () async throws -> Void)
         async throws
     {
         let writes = try await source.endSessionsAndCountWrites()
         say("copying the data")
-        try await transfer()
+        try await body()
         say(try await source.compare(with: target, writesBefore: writes))
     }
 
@@ -117,53 +118,66 @@ struct PostgresCopy: Workflow {
         )
     }
 
-    /// Pipes one command into another. Between two hosts, the data passes through the operator's machine.
-    ///
-    /// - Parameter advice: returns the next step for the words of a failure.
-    private func pipe(
-        _ dump: Command,
-        on source: Host,
-        to loader: Command,
-        on target: Host,
+    private var sourceHost: Host { isBack ? member : containerHost }
+    private var targetHost: Host { isBack ? containerHost : member }
+
+    /// - Parameter advice: returns the next step after a failure.
+    private func transfer(
+        _ source: PostgresTransfer.Source,
+        to target: PostgresTransfer.Target,
         isQuiet: Bool = false,
-        advice: (String) -> String
+        advice: (PostgresFault.Cause) -> String
     ) async throws {
-        let (dump, loader) = try await (saved(dump, as: "dump", on: source), saved(loader, as: "load", on: target))
-        let remote = { (command: Command, host: Host) in
-            workspace.connector.command(for: host, script: "exec \(command)")
-        }
-        let pipeline = { (first: Command, second: Command) in
-            let script = "\(first) < /dev/null | LC_ALL=C dd bs=1M status=progress | \(second)"
-            return Command("bash", ["-o", "pipefail", "-c", script])
-        }
-        let command =
-            source == target
-            ? remote(pipeline(dump, loader), source) : pipeline(remote(dump, source), remote(loader, target))
         let before = await outlineOfDestination()
         let report = LoadReport(total: nil, line: dialogue.makeProgressLine())
-        let status = try await programs.follow(command) { report.read($0) }
-        report.line.finish()
-        guard status == 0 else {
+        do {
+            let remarks = try await runJobs(from: source, to: target, report: report)
+            report.line.finish()
+            if !isQuiet, !remarks.isEmpty { say(remarks.joined(separator: "\n").visibleLines) }
+        } catch {
+            report.line.finish()
             let name = isBack ? "\(inContainer.name) in \(container.service)" : database
             let after = await outlineOfDestination()
             let verdict = PostgresOutline.verdict(on: name, before: before, after: after)
             let what = "the data could not be copied; \(verdict.visible)"
-            throw Failure(.refused, what, host: target.name, words: report.words, next: advice(report.words))
+            throw PostgresTransfer.failure(error, what, on: targetHost.name, advice: advice)
         }
-        if !isQuiet, !report.words.isEmpty { say(report.words.visibleLines) }
+    }
+
+    /// Returns the programs' warnings. Between two hosts, the data passes through the operator's machine.
+    private func runJobs(from source: PostgresTransfer.Source, to target: PostgresTransfer.Target, report: LoadReport)
+        async throws -> [String]
+    {
+        let lost = PostgresTransfer.lost
+        guard sourceHost != targetHost else {
+            let job = PostgresTransfer(from: source, to: target, on: targetHost.name)
+            return try await runJob(
+                job,
+                on: targetHost,
+                stopping: isStopping,
+                ifLost: lost,
+                onEvent: { report.add($0) }
+            )
+        }
+        let sending = PostgresTransfer(from: source, to: .output, on: sourceHost.name)
+        let receiving = PostgresTransfer(from: .input, to: target, on: targetHost.name)
+        let ofSource = Mutex<[String]>([])
+        let ofTarget: [String] = try await BytePipe.connect { pipe in
+            let remarks: [String] = try await readJob(sending, on: sourceHost, ifLost: lost) { bytes in
+                report.add(bytes.count)
+                try await pipe.write(bytes)
+            }
+            ofSource.withLock { $0 = remarks }
+        } to: { pipe in
+            let data: @Sendable () async throws -> [UInt8]? = { try await pipe.read() }
+            return try await runJob(receiving, on: targetHost, data: data, stopping: isStopping, ifLost: lost)
+        }
+        return ofSource.withLock { $0 } + ofTarget
     }
 
     /// Reads the database that the copy is to replace, or returns nil if that fails.
     private func outlineOfDestination() async -> PostgresOutline? {
         if isBack { return try? await PostgresOutline(of: inContainer.name, in: container) }
         return try? await PostgresOutline(of: database, by: client)
-    }
-
-    /// Returns a short command that runs a long one, whose script would not fit into an argument of `ssh`.
-    private func saved(_ command: Command, as name: String, on host: Host) async throws -> Command {
-        let path = "/run/trivet/move-\(name).sh"
-        let saving = Command("sh", ["-c", #"umask 077 && cat > "$0""#, path], input: "exec \(command)\n")
-        try await hosts.run(saving, on: host.name, "writing \(path) failed", next: "trivet status")
-        return Command("sh", [path])
     }
 }

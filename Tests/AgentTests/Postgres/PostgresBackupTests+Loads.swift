@@ -3,6 +3,7 @@ import Estate
 import Foundation
 import Hosts
 import Planning
+import Synchronization
 import TestSupport
 import Testing
 
@@ -45,6 +46,31 @@ extension PostgresBackupTests {
             let loaded = try await estate.server.sql(Self.state, in: "loaded", as: "forum")
             #expect(loaded.first == original.first && loaded.last == "forum")
         }
+    }
+
+    @Test func `a dump whose transfer is cut off between two statements is not loaded`() async throws {
+        try await SavedPostgres.with { estate in
+            var transfer = PostgresTransfer(from: .input, to: .estate(like: "forum", name: "loaded"), on: "kestrel")
+            transfer.installation = estate.installation
+            let first = Mutex<[UInt8]?>(Array("CREATE TABLE t ();\n".utf8))
+            let job = HostJobContext<Int>(read: {
+                guard let bytes = first.withLock({ $0.take() }) else { throw HostJobInput.CutOff() }
+                return bytes
+            })
+            await #expect(throws: HostJobInput.CutOff.self) { [transfer] in _ = try await transfer.run(in: job) }
+            #expect(try await estate.client.contents().databases.map(\.name) == ["forum"])
+        }
+    }
+
+    @Test func `the cause of a failed transfer is told from the program's message`() {
+        let causes: [String: PostgresFault.Cause] = [
+            "pg_dump: error: aborting because of server version mismatch": .newerServer,
+            "pg_restore: error: unsupported version (1.17) in file header": .newerArchive,
+            "ERROR:  Trivet cannot install the extension file_fdw": .unavailableExtension,
+            #"ERROR:  extension "postgis" is not available"#: .missingExtension,
+            #"ERROR:  role "legacy" does not exist"#: .missingRole, "ERROR:  syntax error": .other,
+        ]
+        for (words, cause) in causes { #expect(PostgresFault(words: words).cause == cause) }
     }
 
     @Test func `a bad dump leaves nothing behind, and runs no program`() async throws {

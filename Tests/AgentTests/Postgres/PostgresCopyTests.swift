@@ -39,9 +39,7 @@ struct PostgresCopyTests {
             #expect(try await inContainer.compare(with: inEstate, writesBefore: writes).contains("tables: 3, rows: 1"))
 
             try await estate.server.sql("INSERT INTO posts (body) VALUES ('new');", in: "forum", as: "forum")
-            var sql: [UInt8] = []
-            let unload = PostgresUnload("forum", on: "kestrel")
-            #expect(await unload.run(on: estate.installation, write: { sql += $0 }, say: { print($0) }) == 0)
+            let sql = try await estate.unload()
             var load = try await container.beginLoad(like: source, from: "forum")
             load.input = String(decoding: sql, as: UTF8.self)
             try await Shell.check(box.onHost(load))
@@ -70,9 +68,7 @@ struct PostgresCopyTests {
                 """
             try await estate.server.sql(application, in: "forum", as: "forum")
             let source = try await container.databases()[0]
-            var sql: [UInt8] = []
-            let unload = PostgresUnload("forum", on: "kestrel")
-            #expect(await unload.run(on: estate.installation, write: { sql += $0 }, say: { print($0) }) == 0)
+            let sql = try await estate.unload()
             var load = try await container.beginLoad(like: source, from: "forum")
             load.input = String(decoding: sql, as: UTF8.self)
             try await Shell.check(box.onHost(load))

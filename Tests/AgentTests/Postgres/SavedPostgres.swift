@@ -3,6 +3,7 @@ import Estate
 import Foundation
 import Hosts
 import Planning
+import Synchronization
 import TestSupport
 import Testing
 
@@ -82,17 +83,27 @@ struct SavedPostgres {
 
     /// Loads a file as `trivet db load` does.
     func load(_ file: String, as name: String) async throws {
-        let script = PostgresLoad.file.script("from_input", ["cat"], values: ["programs": server.programs])
-        let converting = Command("env", server.environment + ["bash", "-c", "exec < \(file)\n\(script)"])
         let loader = PostgresLoader(
             client: client,
             setup: try #require(cluster.databases["forum"]),
             host: "kestrel",
             log: JobLog { _ in }
         )
-        try await loader.create(name) { sink in
-            let status = try await Shell.read(from: converting, onError: { print($0) }, onBytes: sink)
-            #expect(status == 0)
-        }
+        // The first piece is too short to show the dump's format.
+        let bytes = try #require(HostFile.read(file))
+        let pieces = Mutex<[[UInt8]]>([Array(bytes.prefix(1)), Array(bytes.dropFirst())].filter { !$0.isEmpty })
+        let source: PostgresDumpReader.Source = { pieces.withLock { $0.isEmpty ? nil : $0.removeFirst() } }
+        try await loader.create(name) { sink in try await reader.read(source, into: sink) }
     }
+
+    /// Returns the SQL that `trivet db move --back` sends to a container.
+    func unload() async throws -> [UInt8] {
+        var transfer = PostgresTransfer(from: .estate(database: "forum"), to: .output, on: "kestrel")
+        transfer.installation = installation
+        var sql: [UInt8] = []
+        try await transfer.read(by: reader, in: HostJobContext()) { sql += $0 }
+        return sql
+    }
+
+    private var reader: PostgresDumpReader { PostgresDumpReader(installation: installation) { print($0) } }
 }

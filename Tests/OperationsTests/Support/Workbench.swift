@@ -112,6 +112,18 @@ final class FakePrograms: Programs {
         fed.withLock { [input] in $0 = input }
         return await follow(command, onLine: onLine)
     }
+
+    func read(
+        from command: Command,
+        input: [UInt8],
+        onLine: @escaping @Sendable (String) -> Void,
+        onBytes: ([UInt8]) async throws -> Void
+    ) async throws -> Int32 {
+        let result = run(command)
+        try await onBytes(Array(result.output.utf8))
+        result.errors.split(separator: "\n").forEach { onLine(String($0)) }
+        return result.status
+    }
 }
 
 extension FakeEstate: Connections, OpenHosts {
