@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Planning
 import Systems
@@ -5,11 +6,16 @@ import Systems
 /// The hashes of the login keys and backup passwords that rotations have replaced. The hosts keep them, so that a
 /// checkout with outdated secrets cannot install them again. The list is never trimmed.
 struct RetiredKeys: Sendable {
-    static let directory = "/var/lib/trivet"
-    static let path = "\(directory)/retired-keys"
+    static let path = "/var/lib/trivet/retired-keys"
     static let backupPasswordPath = "\(BackupsSystem.directory)/password"
     /// The name of the shell scripts in process listings.
     static let scriptName = "trivet-retired-keys"
+    private static let record = ReplicatedRecord<Set<String>>(
+        name: scriptName,
+        path: path,
+        encode: { digests in digests.sorted().map { "\($0)\n" }.joined() },
+        decode: { Set($0.splitBytes(at: "\n")) }
+    )
 
     private let digests: Set<String>
 
@@ -19,40 +25,26 @@ struct RetiredKeys: Sendable {
 
     /// Merges the lists of all reachable hosts, because a host may have missed a rotation.
     static func read(on hosts: any HostAccess) async throws -> RetiredKeys {
-        let lists = try await output(of: #"cat "$1""#, for: path, on: hosts)
-        return RetiredKeys(digests: Set(lists.flatMap(\.lines)))
+        let lists: [Set<String>?] = try all(of: await record.copies(on: hosts))
+        return RetiredKeys(digests: Set(lists.compactMap(\.self).joined()))
     }
 
     /// Returns the hashes of the keys that the reachable hosts have in a file.
     static func installed(at file: String, on hosts: any HostAccess) async throws -> Set<String> {
-        let sums = try await output(of: #"sha256sum < "$1""#, for: file, on: hosts)
-        return Set(sums.flatMap(\.lines).map { String($0.prefix(64)) })
+        let command = Command("sh", ["-c", #"[ ! -e "$1" ] || sha256sum < "$1""#, scriptName, file])
+        let next = "check the host's disk, then run the same command again"
+        let sums = await hosts.each { try await hosts.run(command, on: $0, "\(file) could not be read", next: next) }
+        return Set(try all(of: sums).flatMap(\.lines).map { String($0.prefix(64)) })
     }
 
     /// Adds hashes to the list of every reachable host. The hosts must be locked.
     static func add(_ digests: Set<String>, on hosts: any HostAccess) async throws {
-        let all: Set<String> = try await read(on: hosts).digests.union(digests)
-        let text: String = all.sorted().map { "\($0)\n" }.joined()
-        let script = #"mkdir -p "$1" && umask 077 && cat > "$2.new" && sync "$2.new" && mv "$2.new" "$2""#
-        let command = Command("sh", ["-c", script, scriptName, directory, path], input: text)
-        _ = try await run(command, on: hosts, "the replaced keys could not be recorded in \(path)")
+        let merged: Set<String> = try await read(on: hosts).digests.union(digests)
+        let what = "the replaced keys could not be recorded in \(path)"
+        _ = try all(of: await record.store(merged, on: hosts, orFailWith: what))
     }
 
-    /// Runs a script on each reachable host that has the file.
-    private static func output(of script: String, for file: String, on hosts: any HostAccess) async throws
-        -> [CommandResult]
-    {
-        let command = Command("sh", ["-c", #"[ ! -e "$1" ] || \#(script)"#, scriptName, file])
-        return try await run(command, on: hosts, "\(file) could not be read")
-    }
-
-    private static func run(_ command: Command, on hosts: any HostAccess, _ what: String) async throws
-        -> [CommandResult]
-    {
-        let next = "check the host's disk, then run the same command again"
-        let results = await hosts.each { (host: String) -> CommandResult in
-            try await hosts.run(command, on: host, what, next: next)
-        }
+    private static func all<Value: Sendable>(of results: HostResults<Value>) throws -> [Value] {
         if let failure = results.failures.first { throw failure }
         return Array(results.byHost.values)
     }
