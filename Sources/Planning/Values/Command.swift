@@ -12,6 +12,8 @@ package struct Command: Sendable, Equatable, Codable {
     package var timeout: Double
     /// Whether the timeout restarts as long as the program makes progress. ``whileProgressing`` sets it.
     package var extendsOnProgress: Bool?
+    /// The function of a ``ShellFile`` that the command calls.
+    package var function: String?
 
     package init(
         _ executable: String,
@@ -51,21 +53,12 @@ extension Command {
 
     /// Names the command in a message. A script is never quoted, but named by the function that it calls.
     package var title: String {
+        if let function { return "the step `\(function.replacingBytes("_", with: " "))`" }
         let isScript = { (argument: String) in
             argument.containsByte(of: "\n") || argument.utf8.count > Self.longestQuotedArgument
         }
-        if let function = arguments.filter(isScript).compactMap(Self.function(calledBy:)).last {
-            return "the step `\(function.replacingBytes("_", with: " "))`"
-        }
         let words: [String] = arguments.map { isScript($0) ? "…" : Quote.shell($0) }
         return "`\(([Quote.shell(executable)] + words).joined(separator: " "))`"
-    }
-
-    /// Finds the call that ``ShellFile`` appends to the definitions of its functions.
-    private static func function(calledBy script: String) -> String? {
-        let lines = script.splitBytes(at: "\n")
-        let defined = Set(lines.filter { $0.containsBytes("() ") }.map { $0.bytes(before: "() ") })
-        return lines.map { $0.bytes(before: " ") }.last(where: defined.contains)
     }
 }
 

@@ -30,6 +30,8 @@ package struct ShellFile: Sendable {
         timeout: Double = 60
     ) -> Command {
         let script = script(function, arguments, values: values)
-        return Command(shell[0], shell.dropFirst() + ["-c", script], input: input, timeout: timeout)
+        var command = Command(shell[0], shell.dropFirst() + ["-c", script], input: input, timeout: timeout)
+        command.function = function
+        return command
     }
 }
