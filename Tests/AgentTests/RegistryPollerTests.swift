@@ -217,21 +217,24 @@ import Testing
     @Test func `server errors are counted by route and time, in the log before too`() async throws {
         let fixture = try await Fixture()
         func line(_ time: Int, _ route: String, _ status: Int, planned: String = "") -> String {
-            #"{"ts":\#(time)500000000,"user_id":"\#(route)\n\#(planned)\n","status":\#(status)}"# + "\n"
+            #"{"ts":\#(time)500000000,"user_id":"\#(route)\n\#(planned)\n","duration":1,"size":2,"status":\#(status)}"#
+                + "\n"
         }
         let text = [
             line(1_800_000_001, "a.example", 500), line(1_799_999_999, "a.example", 500),
             line(1_800_000_001, "a.example", 404), line(1_800_000_001, "example", 503),
             line(1_800_000_001, "a.example/api", 500), line(1_800_000_001, "a.example", 503, planned: "1"),
         ].joined()
-        for name in ["errors.log", "errors-2026.log"] {
-            try text.write(toFile: "\(fixture.directory)/\(name)", atomically: true, encoding: .utf8)
+        // The first line tells one file from another.
+        for (index, name) in ["errors.log", "errors-2026.log"].enumerated() {
+            let path = "\(fixture.directory)/\(name)"
+            try (line(1_700_000_000 + index, "a.example", 500) + text)
+                .write(toFile: path, atomically: true, encoding: .utf8)
+            let written = Date(timeIntervalSince1970: 1_800_000_002)
+            try FileManager.default.setAttributes([.modificationDate: written], ofItemAtPath: path)
         }
-        #expect(
-            try await Shell.check(
-                RouteErrors.counting(["a.example"], since: 1_800_000_000, in: "\(fixture.directory)/errors.log")
-            ).lines == ["2"]
-        )
+        let log = CaddyLogTail(path: "\(fixture.directory)/errors.log")
+        #expect(RouteErrors.logged(["a.example"], since: 1_800_000_000, in: log) == 2)
     }
 
     @Test func `an old copy goes with the blobs that no other image has`() async throws {

@@ -1,7 +1,6 @@
 import AgentAPI
 import EngineTypes
 import Engines
-import Escaping
 import FoundationEssentials
 import Hosts
 import Hummingbird
@@ -33,8 +32,7 @@ struct RouteErrors: Sendable {
         let since = TaskClock.date.timeIntervalSince1970 - seconds
         guard let changed = FileStatus(RequestLog.caddyFile)?.modified, changed >= since - 1 else { return 0 }
         async let archived = Self.archived(routes, since: since)
-        let result = try? await Shell.run(Self.counting(routes, since: since))
-        let recent: Int = result?.lines.first.flatMap { Int($0) } ?? 0
+        let recent: Int = await blocking { Self.logged(routes, since: since) }
         return await max(recent, archived)
     }
 
@@ -53,16 +51,19 @@ struct RouteErrors: Sendable {
         return report.totals.values.reduce(0) { $0 + $1.serverErrors }
     }
 
-    /// Builds an awk command that counts the errors, so that the agent need not load up to 20 MB of current and rotated
-    /// logs. It skips planned outages, for which the field after the route is not empty.
-    static func counting(_ routes: [String], since: Double, in log: String = RequestLog.caddyFile) -> Command {
-        let program = #"""
-            /"status":5/ && substr($0, 7, 13) / 1000 >= since + 0 && match($0, /"user_id":"[^"\\]+\\n\\n/) {
-                if (index(routes, "," substr($0, RSTART + 11, RLENGTH - 15) ",")) count++
+    /// Counts the errors in Caddy's current and rotated logs, which it reads in batches. Planned outages do not count.
+    static func logged(_ routes: [String], since: Double, in log: CaddyLogTail = CaddyLogTail()) -> Int {
+        let wanted: Set<RequestRecord.Bytes> = Set(routes.map { Array($0.utf8)[...] })
+        var position = log.start(ofLinesSince: since)
+        var count = 0
+        while let batch = log.read(after: position) {
+            for line in batch.lines {
+                guard let request = CaddyLogLine.parse(line), request.isServerError else { continue }
+                if Double(request.time) >= since * 1000, wanted.contains(request.route) { count += 1 }
             }
-            END { print count + 0 }
-            """#
-        let script = #"cat "${0%.log}"*.log | awk -v since="$1" -v routes=",$2," "$3""#
-        return Command("sh", ["-c", script, log, "\(since)", routes.joined(separator: ","), program], timeout: 5)
+            guard batch.hasMore else { break }
+            position = batch.end
+        }
+        return count
     }
 }

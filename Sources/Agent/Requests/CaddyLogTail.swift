@@ -54,6 +54,12 @@ struct CaddyLogTail {
         return paths.filter { $0.hasBytePrefix(prefix) }
     }
 
+    /// Returns the start of the oldest file that Caddy has written to since a Unix time.
+    func start(ofLinesSince time: Double) -> Position {
+        let oldest: String = rotated.first { (FileStatus($0)?.modified ?? 0) >= time - 1 } ?? path
+        return Position(file: OpenFile(oldest).identity)
+    }
+
     /// Returns the next complete lines, or nil if there are none.
     func read(after position: Position) -> Batch? {
         let files = openFiles(for: position)
