@@ -4,15 +4,19 @@ import Platform
 import Testing
 
 @Suite struct `The estate that init proposes` {
-    /// Returns what a rented Debian server with one disk reports, after the given lines, which take precedence.
+    /// Returns what a rented Debian server with one disk reports, after the given lines, which take precedence. A bar
+    /// stands for a tab.
     private func server(_ number: Int, _ lines: String...) throws -> ServerSurvey {
         let usual = [
-            "system debian trixie", "name Debian 13", "hostname debian", "processor amd64", "memory 8000000",
-            "room ext4 \(2 << 30) \(150 << 30)", "connection 198.51.100.7 50000 203.0.113.\(number) 22",
-            "address eth0 203.0.113.\(number)/32", "route eth0 default", "key key\(number)",
+            "system|id=debian|release=trixie|name=Debian 13",
+            "machine|hostname=debian|processor=amd64|kilobytes=8000000",
+            "machine|room=ext4 \(2 << 30) \(150 << 30)",
+            "connection|client=198.51.100.7|server=203.0.113.\(number)|port=22",
+            "address|interface=eth0|range=203.0.113.\(number)/32", "route|interface=eth0|range=default",
+            "key|text=key\(number)",
         ]
         let login = try #require(SSHTarget(remote: "root@203.0.113.\(number)"))
-        return ServerSurvey(login: login, output: (lines + usual).joined(separator: "\n"))
+        return ServerSurvey(login: login, output: (lines + usual).joined(separator: "\n").replacing("|", with: "\t"))
     }
 
     private func proposal(_ servers: [ServerSurvey]) -> EstateProposal {
@@ -27,7 +31,7 @@ import Testing
     }
 
     @Test func `has files of one size and a mesh for plain servers`() throws {
-        let estate = try estate([server(1), server(2), server(3, "room xfs \(2 << 30) \(70 << 30)")])
+        let estate = try estate([server(1), server(2), server(3, "machine|room=xfs \(2 << 30) \(70 << 30)")])
         #expect(estate.hosts.map(\.name) == ["host1", "host2", "host3"])
         #expect(estate.hosts.map(\.fileBytes) == [35 << 30, 35 << 30, 35 << 30])
         #expect(estate.network.isMesh)
@@ -38,10 +42,10 @@ import Testing
         let servers = try (1...3).map {
             try server(
                 $0,
-                "hostname web\($0).example",
-                "device \(40 << 30) /dev/disk/by-id/scsi-\($0)",
-                "address ens10 10.0.0.\($0)/32",
-                "route ens10 10.0.0.0/16"
+                "machine|hostname=web\($0).example",
+                "device|state=empty|bytes=\(40 << 30)|path=/dev/disk/by-id/scsi-\($0)",
+                "address|interface=ens10|range=10.0.0.\($0)/32",
+                "route|interface=ens10|range=10.0.0.0/16"
             )
         }
         let estate = try estate(servers)
@@ -61,8 +65,9 @@ import Testing
 
     @Test func `names each disk that Ceph does not get`() throws {
         let disks = [
-            "skipped \(75 << 30) /dev/nvme1n1 may be erased when the server stops",
-            "skipped \(40 << 30) /dev/sdb is not empty (ext4)", "device \(2 << 30) /dev/sdc",
+            "device|state=ephemeral|bytes=\(75 << 30)|path=/dev/nvme1n1",
+            "device|state=used|bytes=\(40 << 30)|path=/dev/sdb|contents=ext4",
+            "device|state=empty|bytes=\(2 << 30)|path=/dev/sdc",
         ]
         let said = proposal(try [server(1, disks.joined(separator: "\n")), server(2), server(3)]).choices.joined()
         for words in ["/dev/nvme1n1 (75 GiB), which may be erased", "(ext4)", "sdc (2 GiB)", "trivet host wipe"] {
@@ -72,33 +77,39 @@ import Testing
 
     @Test func `is refused for a server without IPv4`() throws {
         let login = try #require(SSHTarget(remote: "root@[2001:db8::1]"))
-        let obstacles = proposal([ServerSurvey(login: login, output: "system debian trixie")]).obstacles
+        let obstacles = proposal([ServerSurvey(login: login, output: "system\tid=debian\trelease=trixie")]).obstacles
         #expect(obstacles.first?.what.contains("no IPv4 route") == true)
     }
 
     @Test func `takes neither Docker's network nor a VPN for the private one, and avoids the VPN's range`() throws {
         let servers = try (1...3).map {
-            try server($0, "address docker0 172.17.0.1/16", "address wg0 10.78.0.\($0)/24", "tunnel wg0")
+            try server(
+                $0,
+                "address|interface=docker0|range=172.17.0.1/16",
+                "address|interface=wg0|range=10.78.0.\($0)/24",
+                "tunnel|interface=wg0"
+            )
         }
         let network = try estate(servers).network
         #expect(network.isMesh && network.privateRange == AddressRange("10.79.0.0/16"))
     }
 
     @Test func `trusts a private address only if the server's own key responds there`() throws {
-        let server = try server(1, "address ens10 10.0.0.1/24")
-        #expect(server.attachments(confirmedBy: "10.0.0.1 another").isEmpty)
-        #expect(server.attachments(confirmedBy: "10.0.0.1 key1").count == 1)
+        let server = try server(1, "address|interface=ens10|range=10.0.0.1/24")
+        #expect(server.attachments(confirmedBy: "key\taddress=10.0.0.1\ttext=another").isEmpty)
+        #expect(server.attachments(confirmedBy: "key\taddress=10.0.0.1\ttext=key1").count == 1)
     }
 
     @Test func `needs neither Ceph nor a network for one server`() throws {
-        let estate = try estate([server(1, "room btrfs 1 1")])
+        let estate = try estate([server(1, "machine|room=btrfs 1 1")])
         #expect(estate.hosts[0].fileBytes == nil && !estate.network.isMesh)
     }
 
     @Test(arguments: [
-        ("system ubuntu noble\nname Ubuntu 24.04", "runs Ubuntu 24.04"), ("estate yes", "already belongs"),
-        ("room btrfs 1 \(500 << 30)", "neither ext4 nor XFS"), ("room ext4 1 \(12 << 30)", "only 12 GiB free"),
-        ("processor arm64", "different processors"),
+        ("system|id=ubuntu|release=noble|name=Ubuntu 24.04", "runs Ubuntu 24.04"), ("estate", "already belongs"),
+        ("machine|room=btrfs 1 \(500 << 30)", "neither ext4 nor XFS"),
+        ("machine|room=ext4 1 \(12 << 30)", "only 12 GiB free"),
+        ("machine|processor=arm64", "different processors"),
     ])
     func `is refused for a server that cannot take part`(line: String, words: String) throws {
         let obstacles = proposal(try [server(1), server(2), server(3, line)]).obstacles

@@ -118,7 +118,7 @@ extension EstateProposal {
             let unused = needsCeph ? [] : server.emptyDevices.map { "\($0.path), which only Ceph could use" }
             return (server.skippedDisks + unused).map { "\(host) skips \($0)." }
         }
-        guard needsCeph, lines.contains(where: { $0.containsBytes("is not empty") }) else { return lines }
+        guard needsCeph, servers.contains(where: \.skipsUsedDisk) else { return lines }
         return lines + [
             "To give Ceph a disk that is not empty, list it under `disks`, and erase it with `trivet host wipe`."
         ]

@@ -1,13 +1,17 @@
 # shellcheck shell=sh
 # Describes a server for `trivet init`, and changes nothing. This file follows ceph.sh and ceph-file.sh. Each output line
-# starts with its topic.
+# is a topic and its fields as NAME=VALUE, separated by tabs.
 PATH=$PATH:/usr/sbin:/sbin
+
+report() { (IFS=$(printf '\t') && printf '%s\n' "$*"); }
+fields() { awk -v 'OFS=\t' "$@"; }
 
 # Prints SSH_CONNECTION from the environment of an ancestor, because sudo removes the variable.
 connection() {
     process=$$
     while [ "${process:-0}" -gt 1 ]; do
-        tr '\0' '\n' < "/proc/$process/environ" | sed -n 's/^SSH_CONNECTION=/connection /p' | grep . && return
+        tr '\0' '\n' < "/proc/$process/environ" |
+            fields 'sub(/^SSH_CONNECTION=/, "") { print "connection", "client=" $1, "server=" $3, "port=" $4 }' | grep . && return
         process=$(awk '$1 == "PPid:" { print $2 }' "/proc/$process/status")
     done
 }
@@ -39,11 +43,12 @@ devices() {
         [ -b "$name" ] || continue
         found=$(contents "$name" | paste -sd, | sed 's/,/, /g')
         case "$found," in *'mounted at /,'*) continue ;; esac
-        if is_ephemeral "$name"; then reason='may be erased when the server stops'
-        elif [ "$readonly$removable" != 00 ]; then reason='is read-only or removable'
-        elif [ -n "$found" ]; then reason="is not empty ($found)"
-        else echo "device $size $(lasting_name "$name")"; continue; fi
-        [ "$type" != disk ] || echo "skipped $size $(lasting_name "$name") $reason"
+        if is_ephemeral "$name"; then state=ephemeral
+        elif [ "$readonly$removable" != 00 ]; then state=readOnlyOrRemovable
+        elif [ -n "$found" ]; then state=used
+        else state=empty; fi
+        [ "$type" = disk ] || [ $state = empty ] || continue
+        report device "state=$state" "bytes=$size" "path=$(lasting_name "$name")" "contents=$found"
     done
 }
 
@@ -51,17 +56,16 @@ survey() {
     # A new server's networks and disks may not be set up yet.
     [ ! -d /run/cloud-init ] || [ -e /run/cloud-init/result.json ] || timeout 40 cloud-init status --wait > /dev/null
     # shellcheck disable=SC1091 # the server's own file
-    (. /etc/os-release && printf 'system %s %s\nname %s\n' "${ID:-}" "${VERSION_CODENAME:-}" "${PRETTY_NAME:-}")
-    echo "hostname $(cat /proc/sys/kernel/hostname)"
-    echo "processor $(dpkg --print-architecture)"
-    awk '$1 == "MemTotal:" { print "memory", $2 }' /proc/meminfo
-    echo "room $(room)"
+    (. /etc/os-release && report system "id=${ID:-}" "release=${VERSION_CODENAME:-}" "name=${PRETTY_NAME:-}")
+    report machine "hostname=$(cat /proc/sys/kernel/hostname)" "processor=$(dpkg --print-architecture)" "room=$(room)"
+    fields '$1 == "MemTotal:" { print "machine", "kilobytes=" $2 }' /proc/meminfo
     connection
-    ip -4 -o address show scope global | awk '{ print "address", $2, $4 }'
-    ip -o -details link show | awk '/ (wireguard|tun) / { sub(/[@:].*/, "", $2); print "tunnel", $2 }'
-    ip -4 -o route show table all type unicast | awk '{ for (i = 2; i < NF; i++) if ($i == "dev") print "route", $(i + 1), $1 }'
-    awk '{ print "key", $2 }' /etc/ssh/ssh_host_*_key.pub
-    [ ! -e /etc/trivet/agent.json ] || echo 'estate yes'
+    ip -4 -o address show scope global | fields '{ print "address", "interface=" $2, "range=" $4 }'
+    ip -o -details link show | fields '/ (wireguard|tun) / { sub(/[@:].*/, "", $2); print "tunnel", "interface=" $2 }'
+    ip -4 -o route show table all type unicast |
+        fields '{ for (i = 2; i < NF; i++) if ($i == "dev") print "route", "interface=" $(i + 1), "range=" $1 }'
+    fields '{ print "key", "text=" $2 }' /etc/ssh/ssh_host_*_key.pub
+    [ ! -e /etc/trivet/agent.json ] || report estate
     devices
     true
 } 2> /dev/null
@@ -70,5 +74,6 @@ survey() {
 keys_at() {
     port=$1
     shift
-    ssh-keyscan -T 3 -p "$port" "$@" 2> /dev/null | awk '!/^#/ { gsub(/^\[|\]:.*/, "", $1); print $1, $3 }'
+    ssh-keyscan -T 3 -p "$port" "$@" 2> /dev/null |
+        fields '!/^#/ { gsub(/^\[|\]:.*/, "", $1); print "key", "address=" $1, "text=" $3 }'
 }
