@@ -45,6 +45,9 @@ package enum Restic {
         }.joined(separator: "\n")
     }
 
+    /// Whether the repository has refused the password. Before version 0.17, restic has no exit status for that.
+    package static func isWrongPassword(_ errors: String) -> Bool { errors.contains("wrong password") }
+
     /// One line of progress output from a restic backup or restore.
     package struct Message: Sendable, Equatable, Decodable {
         /// An error from restic. Older versions report a path and an `errno` value instead of a message.

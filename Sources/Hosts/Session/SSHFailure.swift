@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -53,9 +54,14 @@ package enum SSHFailure {
     }
 
     /// Whether the host's own SSH server, rather than a jump host, responded and refused the login.
-    static func isRefusedLogin(_ words: String) -> Bool {
+    package static func isRefusedLogin(_ words: String) -> Bool {
         ["Permission denied (", "Too many authentication failures"].contains { words.contains($0) }
             && !words.contains(proxyEnded)
+    }
+
+    /// Returns the user that a cloud image asks for, if its root's key does nothing else.
+    package static func requestedUser(in failure: Failure) -> String? {
+        failure.words?.bytes(after: "Please login as the user \"")?.bytes(before: "\"")
     }
 
     /// Adds a jump host's own message to those of a failed login. `ssh` discards it while it opens a shared connection,

@@ -48,7 +48,7 @@ struct ServerInspection: Sendable {
         do {
             return ServerSurvey(login: host.ssh, output: try await run(ServerSurvey.script, as: host.ssh))
         } catch let failure as Failure {
-            guard let user = failure.words?.bytes(after: "Please login as the user \"")?.bytes(before: "\""),
+            guard let user = SSHFailure.requestedUser(in: failure),
                 let login = SSHTarget(remote: "\(user)@\(host.ssh.description.bytes(after: "@") ?? host.name)")
             else { throw failure }
             dialogue.say("\(host.ssh) asks for the user \(user.visible), so Trivet logs in as \(login)")

@@ -45,7 +45,7 @@ struct BackupServer: Sendable {
         let result = try await Shell.run(Command("ssh", ["-s"] + arguments(Self.login(withKey: file)) + ["sftp"]))
         // ssh exits with 255 on its own errors. Any other status comes from a program that ran after the login.
         guard result.status == 255 else { return true }
-        guard !result.errors.contains("Permission denied (") else { return false }
+        guard !SSHFailure.isRefusedLogin(result.errors) else { return false }
         throw Failure(
             .unreachable,
             "a login to the backup server \(address) could not be tested",

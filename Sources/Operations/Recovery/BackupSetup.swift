@@ -1,4 +1,5 @@
 import Estate
+import Hosts
 import Planning
 import Systems
 import Trust
@@ -45,7 +46,7 @@ package struct BackupSetup: Workflow {
     static func explain(_ failure: Failure, of target: BackupTarget, after authorisation: Authorisation) -> Failure {
         if let known = BackupServerFailure.explain(failure, of: target) { return known }
         // A server may read its keys from another file than the one that Trivet edited.
-        let isKeyRefused = target.server != nil && failure.words?.contains("Permission denied (") == true
+        let isKeyRefused = target.server != nil && SSHFailure.isRefusedLogin(failure.words ?? "")
         guard authorisation.refusal == nil, !isKeyRefused else {
             let words = [authorisation.refusal, failure.words]
             var refused = BackupServerFailure.missingKeys(authorisation.lines, at: target, words: words)

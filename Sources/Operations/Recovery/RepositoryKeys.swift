@@ -27,7 +27,7 @@ struct RepositoryKeys: Sendable {
         if result.succeeded, let keys = try? JSONDecoder().decode([Key].self, from: Data(result.output.utf8)) {
             return keys
         }
-        guard result.errors.contains("wrong password") else {
+        guard Restic.isWrongPassword(result.errors) else {
             throw failure("the keys of \(target) could not be read", result, next: "check that the repository exists")
         }
         return nil
@@ -41,7 +41,7 @@ struct RepositoryKeys: Sendable {
         var result = CommandResult(status: 1)
         for other in known {
             result = try await call(["key", "add", "--user", user], using: other, adding: password)
-            guard result.errors.contains("wrong password") else { break }
+            guard Restic.isWrongPassword(result.errors) else { break }
         }
         guard try await list(using: password) == nil else { return }
         throw failure(

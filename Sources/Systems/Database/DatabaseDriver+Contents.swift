@@ -17,7 +17,7 @@ extension DatabaseDriver {
             if let host = syncedHost(in: members) {
                 do {
                     return .done(try await runSQL(DatabaseStatements.make(action), on: host))
-                } catch let failure as Failure where failure.isLossOfQuorum {
+                } catch let failure as Failure where MariaDBError(failure)?.isLossOfQuorum == true {
                     rejection = failure
                 }
             }
@@ -31,12 +31,5 @@ extension DatabaseDriver {
 
     private func syncedHost(in members: GaleraState) -> String? {
         goal.cluster.members.map(\.host).first { members.hosts[$0]?.isSynced == true }
-    }
-}
-
-extension Failure {
-    /// Whether the member had no quorum when the statement arrived (1047), or lost it during the statement (1213).
-    fileprivate var isLossOfQuorum: Bool {
-        ["ERROR 1047 ", "ERROR 1213 "].contains { code in words?.containsBytes(code) == true }
     }
 }
