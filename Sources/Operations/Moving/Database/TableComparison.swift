@@ -1,6 +1,7 @@
 import Escaping
 import Import
 import Planning
+import Systems
 
 /// The checksums of one database, by table name. A missing table has none.
 typealias TableChecksums = [String: UInt64]
@@ -125,7 +126,7 @@ extension MoveSQL {
             do {
                 found = try await rows(statement, by: copy.client, at: copy.place, timeout: Self.longTimeout)
                 break
-            } catch let failure as Failure where attempt < 20 && failure.words?.containsBytes("ERROR 1205") == true {
+            } catch let failure as Failure where attempt < 20 && MariaDBError(failure) == .lockWaitTimeout {
                 continue
             }
         }
