@@ -79,7 +79,7 @@ extension Workflow {
 
     /// Records an event, preferably in the journal of the changed host. It reconnects, because that host may have
     /// rebooted.
-    private func record(_ note: JournalNote, among all: [Host]) async {
+    func record(_ note: JournalNote, among all: [Host]) async {
         for hosts in [all.filter { $0.name == note.subject }, all] where !hosts.isEmpty {
             let recorded = try? await connections.withAny(hosts, fallback: true) {
                 try await $0.hosts.ask(JournalAPI.record, note, of: [$0.name], within: 5)
