@@ -47,9 +47,8 @@ import Testing
 
     private var restore: PendingSwap {
         let items = [BackupItem(.database, "wiki"), BackupItem(.volume, "wiki_files")]
-        var swap = PendingSwap.rollback(of: "stack/wiki", items: items, stacks: ["wiki"])
-        swap.restoreCommand = "trivet restore stack/wiki --replace"
-        return swap
+        let command = "trivet restore stack/wiki --replace"
+        return .stackRestore(of: "stack/wiki", items: items, stacks: ["wiki"], stamp: "1", command: command)
     }
 
     @Test func `the data of a half-restored stack is not backed up, even on request`() throws {
@@ -61,8 +60,7 @@ import Testing
     }
 
     @Test func `a move suspends the dump and the volume of the database server, but not the other files`() throws {
-        var move = PendingSwap.rollback(of: "the data of wiki_db", items: [], stacks: ["wiki"])
-        move.move = .back
+        let move = PendingSwap.move(.back, of: "wiki_db", in: "wiki", command: "trivet db move wiki_db wiki --back")
         #expect(try due(during: move) == ["db/wiki", "volume/site_pages", "volume/wiki_files@a"])
     }
 

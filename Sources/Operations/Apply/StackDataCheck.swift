@@ -41,7 +41,7 @@ struct StackDataCheck {
                 volumes: DatabaseVolumes(hosts: hosts)
             )
             // `trivet db move` deploys such files itself, and brings the data along.
-            let unmoved = await moves.refusals(of: design.ownSwap?.move == nil ? stacks : [])
+            let unmoved = await moves.refusals(of: design.ownSwap?.isMove == true ? [] : stacks)
             for stack in stacks {
                 let refusals = swaps.compactMap {
                     $0.refusal(of: stack, in: design.estate, services: services, present: present)

@@ -43,17 +43,4 @@ extension UpdateClient {
             "\(unit.name) skips \(unit.new?.change ?? ""); run `trivet update \(unit.name) --check` to look for another image"
         )
     }
-
-    package func rollBack(_ name: String, withData: Bool) async throws {
-        let unit = try await unit(name, otherwise: "had no update since its image was deployed") {
-            $0.last != nil
-        }
-        guard let last = unit.last else { return }
-        if withData, let mark = last.mark {
-            if let refusal = mark.refusalOfRollback(of: unit.name, in: unit.stack) { throw refusal }
-            return try await DataRollback(context: context, unit: unit, last: last, point: mark).run(on: hosts)
-        }
-        try await rollBackImage(unit.name, from: last)
-        say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
-    }
 }

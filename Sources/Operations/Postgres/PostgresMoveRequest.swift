@@ -6,7 +6,7 @@ import Systems
 /// The arguments of `trivet db move`, and the decisions that follow from them. It performs no I/O.
 package struct PostgresMoveRequest: Sendable {
     /// The state that an earlier attempt may have left.
-    struct Progress {
+    struct Progress: Sendable, Equatable {
         /// The direction of an unfinished move that keeps the stack stopped.
         var pending: PendingSwap.MoveDirection?
         /// Whether the Swarm has the database's service.
@@ -105,10 +105,7 @@ package struct PostgresMoveRequest: Sendable {
 
     /// Returns the record that keeps the stack stopped until the move has finished.
     func swap(of database: String) -> PendingSwap {
-        var swap = PendingSwap.rollback(of: "the data of \(service)", items: [], stacks: [stack])
-        swap.restoreCommand = command(for: database)
-        swap.move = isBack ? .back : .toEstate
-        return swap
+        .move(isBack ? .back : .toEstate, of: service, in: stack, command: command(for: database))
     }
 
     /// Returns whether the data still has to be copied. If not, the stack only has to be deployed and started.

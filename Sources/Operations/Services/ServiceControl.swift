@@ -53,9 +53,9 @@ package struct ServiceControl: Workflow {
         }
         guard let hold else { return nil }
         for swap in hold.swaps { say("  ! \(name) is stopped for \(swap.title). `\(swap.command)` finishes it.") }
-        if hold.swaps.contains(where: \.restoresDump) {
+        if hold.swaps.contains(where: { $0.operation == .dumpRestore }) {
             say("  ! Its database may have the old data, the restored data, or only a part of either.")
-        } else if hold.swaps.contains(where: { $0.move != nil }) {
+        } else if hold.swaps.contains(where: \.isMove) {
             say("  ! It may already be set up for a database to which its data has not moved yet.")
         } else if hold.hasRollback {
             say("  ! Its image, databases and volumes may be from different times.")

@@ -1,4 +1,5 @@
 import DataStores
+import EngineTypes
 import Estate
 import Planning
 import Systems

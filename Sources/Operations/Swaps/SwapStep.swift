@@ -32,10 +32,10 @@ extension SwapStep {
     var hold: ServiceHold? { nil }
 
     func describe(via access: SwapAccess) async throws -> [String] { [] }
-    func prepare(via access: SwapAccess) async throws {}
-    func check(via access: SwapAccess) async throws {}
-    func discard(via access: SwapAccess) async {}
-    func finish(via access: SwapAccess) async {}
+    mutating func prepare(via access: SwapAccess) async throws {}
+    mutating func check(via access: SwapAccess) async throws {}
+    mutating func discard(via access: SwapAccess) async {}
+    mutating func finish(via access: SwapAccess) async {}
 }
 
 /// What an exchange has done to the data that the services use.

@@ -19,14 +19,14 @@ extension PendingSwap {
             .refused,
             "the stack \(stack.name) cannot be deployed until \(title) has finished: \(danger)",
             next: "run `\(command)`, then the same command again"
-                + (kind == .rollback ? ". To give it up instead, run `\(commandsToGiveUp(among: services))`" : "")
+                + (isReplacement ? "" : ". To give it up instead, run `\(commandsToGiveUp(among: services))`")
         )
     }
 
     /// Returns an error if the stack's data is still being replaced. Removing the stack would delete the service labels
     /// that record the unfinished replacement. The restore of a dump concerns only one server, and is given up instead.
     package func refusal(toRemove stack: String, services: [Docker.Service]) -> Failure? {
-        guard stacks.contains(stack), !restoresDump else { return nil }
+        guard stacks.contains(stack), operation != .dumpRestore else { return nil }
         return Failure(
             .refused,
             "the stack \(stack) cannot be removed until \(title) has finished",
@@ -49,7 +49,7 @@ extension PendingSwap {
 
     /// Returns a warning if removing the stack gives up the restore of a dump.
     package func warning(aboutRemoving stack: String) -> String? {
-        guard stacks.contains(stack), restoresDump else { return nil }
+        guard stacks.contains(stack), operation == .dumpRestore else { return nil }
         return "removing the stack \(stack) gives up \(title), so the database in its volume may be incomplete"
     }
 
@@ -58,8 +58,7 @@ extension PendingSwap {
     }
 
     private func danger(among present: EstateVolumes?) -> String? {
-        guard move == nil else { return "its database may not have arrived" }
-        guard kind == .replacement else { return "its databases and volumes may be from different times" }
+        guard isReplacement else { return risk }
         guard let present else { return "no agent reports whether the volume is in place" }
         return missingVolume(among: present).map { "the volume \($0) is missing" }
     }

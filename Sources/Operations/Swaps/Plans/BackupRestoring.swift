@@ -63,24 +63,17 @@ package struct BackupRestoring: Workflow {
         if what != nil, first.item.kind.isHostData { return try await restoreHostData(first.item) }
         for restore in restores { try restore.item.store?.check(restore) }
         let replacer = replace ? try replacer(for: first) : nil
-        for restore in restores { say("  + \(Self.plan(restore))") }
-        for warning in restores.compactMap(catalog.warning) { say("  ! \(warning)") }
         let without = try workspace.estate().backup?.without ?? []
-        for warning in restores.flatMap({ $0.omissions(without: without) }) { say("  ! \(warning)") }
-        if let replacer { say("  ~ \(replacer.plan)") }
+        var warnings: [String] = restores.compactMap(catalog.warning) + restores.flatMap { $0.omissions(without: without) }
         if what != nil, first.path == nil, table == nil, let hint = await stackHint(for: first.item) {
-            say("  ! \(hint)")
+            warnings.append(hint)
         }
+        let lines: [String] = restores.map { "  + \(Self.plan($0))" } + warnings.map { "  ! \($0)" }
+        let copy = CopyStep(lines: lines, restores: restores, skipsPresent: what == nil)
+        if let replacer { return try await replacer.plan(after: copy).run(in: context) }
+        for line in lines { say(line) }
         try dialogue.agree("Restore it?", otherwise: "nothing was restored")
-        try await backups.restore(restores, skipsPresent: what == nil)
-        if let losses = try await replacer?.losses() {
-            say("  - \(losses)")
-            try dialogue.agree(
-                "Replace it anyway?",
-                otherwise: "nothing was replaced; the restored data is in \(first.into)"
-            )
-        }
-        try await replacer?.run()
+        try await copy.restoreBackups(in: context)
     }
 
     private func restoreDump(_ restore: BackupRestore) async throws {
@@ -92,7 +85,7 @@ package struct BackupRestoring: Workflow {
                 next: "run `\(restoring.command)`, or get the SQL with `trivet backup dump \(restore.item) > dump.sql`"
             )
         }
-        try await restoring.confirmAndRun()
+        try await restoring.plan().run(in: context)
     }
 
     /// Points to the restore of the whole stack if the item is only a part of its data.

@@ -23,35 +23,30 @@ struct DumpRestoring: Workflow {
     /// The command that restores the same dump, even if newer ones have been made since.
     var command: String { "trivet restore \(restore.item) --at \(restore.snapshot.time.ISO8601Format()) --replace" }
 
-    func confirmAndRun() async throws {
-        let backupTime = LocalTime.zonedText(restore.snapshot.time)
-        say("  + the dump from \(backupTime), loaded beside the current data of \(service)")
-        say("  + \(restore.previousDump): a backup of the current data")
-        say("  ~ \(service): replace its databases once the dump has loaded; the stack's other services stop for that")
-        try dialogue.agree("Restore it?", otherwise: "nothing was restored")
-        try await change(service, by: "trivet restore") { hosts in
-            try await run(via: storeAccess(through: hosts.reconnecting))
+    func plan() async throws -> SwapPlan {
+        let services: [Docker.Service] = try await withStoreAccess { try await $0.services() }
+        let stack: String = services.first { $0.spec.name == service }?.spec.labels?[Labels.stack] ?? ""
+        let swap = PendingSwap.dumpRestore(of: service, in: stack, command: command)
+        let hold = try ServiceHold(for: swap, among: services) { (all: [Docker.Service]) -> [String] in
+            let members = all.filter { $0.spec.labels?[Labels.stack] == stack && $0.spec.name != service }
+            return members.filter { !$0.isJob && $0.spec.mode?.replicated != nil }.map(\.spec.name)
         }
-    }
-
-    private func run(via access: StoreAccess) async throws -> String {
-        let host = try await DumpJob.prepareHost(for: service, among: access.hosts, command: command)
-        let services = try await access.services()
-        let hold = makeHold(among: services, access: access)
-        let isRetry = PendingSwap.all(among: services).contains { hold.swap.finishes($0) }
-        let swap = DumpSwap(context: context, restore: restore, host: host, hold: hold, isRetry: isRetry)
-        return try await BackupClient(context).follow([host]) { follower, report in
-            try await swap.run(by: follower, report: report)
-        }
-    }
-
-    private func makeHold(among services: [Docker.Service], access: StoreAccess) -> ServiceHold {
-        let server = services.first { $0.spec.name == service }
-        let stack: String = server?.spec.labels?[Labels.stack] ?? ""
-        var swap = PendingSwap.rollback(of: "dump/\(service)", items: [], stacks: [stack])
-        swap.restoreCommand = command
-        let members = services.filter { $0.spec.labels?[Labels.stack] == stack }
-        let stoppable = members.filter { !$0.isJob && $0.spec.mode?.replicated != nil }
-        return ServiceHold(names: stoppable.map(\.spec.name).filter { $0 != service }, swap: swap, access: access)
+        // A repeated restore may back up incomplete data, so its own backup is not the one to return to.
+        let undo: String =
+            hold.earlier == nil
+            ? "run `trivet restore \(restore.previousDump) --replace`"
+            : "restore the first attempt's `dump/\(service)@before-…` from `trivet backup list`"
+        let resuming: String = hold.names.map { "trivet service resume \($0)" }.joined(separator: "; ")
+        let givingUp: String = hold.names.isEmpty ? "" : ". To give up and start the stack, run `\(resuming)`"
+        return SwapPlan(
+            subject: service,
+            command: "trivet restore",
+            question: "Restore it?",
+            refusal: "nothing was restored",
+            steps: [DumpStep([restore], command: command)],
+            hold: hold,
+            outcome: "\(restore.item) is restored; to undo this, \(undo)",
+            wayBack: "To return to the previous data, \(undo)\(givingUp)"
+        )
     }
 }

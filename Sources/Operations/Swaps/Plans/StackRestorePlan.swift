@@ -9,10 +9,13 @@ import Systems
 struct StackRestorePlan: Sendable {
     let survey: StackSurvey
     private let backup: StackBackup
+    /// The explanations for data that is left out.
+    private let remarks: [String]
     /// The stamp in the names of the replaced data. An interrupted restore keeps its stamp.
     private let stamp: String
 
-    init(_ survey: StackSurvey, backup: StackBackup, now: Date) {
+    init(_ survey: StackSurvey, backup: StackBackup, remarks: [String], now: Date) {
+        self.remarks = remarks
         self.survey = survey
         self.backup = backup
         stamp = survey.unfinished?.stamp ?? StackNames.stamp(now)
@@ -24,7 +27,7 @@ struct StackRestorePlan: Sendable {
     }
 
     /// Throws if another restore of the stack is unfinished. Its items and those of this one would be mixed.
-    func checkContinuation() throws {
+    private func checkContinuation() throws {
         guard let earlier = survey.unfinished, earlier.command != command else { return }
         let undo = earlier.command == survey.undoCommand ? "" : ", or undo it with `\(survey.undoCommand)`"
         throw Failure(
@@ -35,7 +38,7 @@ struct StackRestorePlan: Sendable {
     }
 
     /// The volumes and databases to restore under temporary names.
-    var copies: [BackupRestore] {
+    private var copies: [BackupRestore] {
         backup.parts.filter { $0.item.kind != .dump && !isInPlace($0.item) }.map {
             BackupRestore(
                 item: $0.item,
@@ -46,19 +49,40 @@ struct StackRestorePlan: Sendable {
         }
     }
 
-    func swap(in context: OperationContext) -> StackSwap {
-        let steps = [StackSwap.Step](copies.map(\.item)) { item in
+    /// The step that restores the copies, and describes the whole restore.
+    func copyStep() throws -> CopyStep {
+        for copy in copies { try copy.item.store?.check(copy) }
+        return CopyStep(
+            lines: lines + remarks.map { "  ! \($0)" },
+            restores: copies,
+            replayAdvice:
+                "run the same command again, or restore single items from `trivet backup list \(survey.data.stack)`"
+        )
+    }
+
+    func swapPlan() throws -> SwapPlan {
+        try checkContinuation()
+        let parts = StackSwap.ordered(copies.map(\.item)) { item in
             survey.replacement(of: item, by: copy(of: item).withoutHost.name, keeping: kept(item))
         }
         let dumps = backup.parts.filter { $0.item.kind == .dump }.map {
             survey.load(of: $0.item, from: $0.snapshot, keeping: .replaced, stamp)
         }
-        let pending = survey.pendingSwap(of: backup.parts.map(\.item), command: command, stamp: stamp)
-        let record = LastRestore(stamp: stamp, replaced: replaced)
-        return StackSwap(context: context, survey: survey, pending: pending, steps: steps, dumps: dumps, record: record)
+        let swap = StackSwap(
+            survey: survey,
+            command: command,
+            items: backup.parts.map(\.item),
+            parts: parts,
+            dumps: dumps,
+            record: LastRestore(stamp: stamp, replaced: replaced)
+        )
+        let question = "Replace the data of \(survey.data.stack)?"
+        var plan = try swap.plan(after: copyStep(), question: question, refusal: "nothing was restored", outcome: outcome)
+        plan.notes.append("  + the current data is kept, and `\(survey.undoCommand)` returns to it")
+        return plan
     }
 
-    var lines: [String] {
+    private var lines: [String] {
         let subject: String = survey.data.only?.rawValue ?? "the stack \(survey.data.stack)"
         return [
             "\(subject) as it was at \(LocalTime.zonedText(backup.moment)):"
@@ -66,7 +90,7 @@ struct StackRestorePlan: Sendable {
             + backup.parts.map { "  + \($0.item): \(origin(of: $0))" } + warnings.map { "  ! \($0)" }
     }
 
-    var outcome: String {
+    private var outcome: String {
         let exceptions =
             backup.missing.isEmpty ? "" : ", except for \(backup.missing.map(\.rawValue).joined(separator: ", "))"
         let undo = replaced.isEmpty ? "" : "; `\(survey.undoCommand)` undoes it"

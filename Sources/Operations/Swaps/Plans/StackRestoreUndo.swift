@@ -15,37 +15,32 @@ package struct StackRestoreUndo: Workflow {
         self.name = name
     }
 
-    package func run() async throws {
-        let client = BackupClient(context)
-        let design = try await workspace.intent()
-        guard let data = try await client.stack(named: name) else {
+    package func run() async throws { try await plan().run(in: context) }
+
+    func plan() async throws -> SwapPlan {
+        guard let data = try await BackupClient(context).stack(named: name) else {
+            let design = try await workspace.intent()
             throw Failure.unknown("the estate has no stack", [name], among: design.stacks.map(\.name))
         }
-        try await connections.withAll(design.estate.hosts) { hosts in
-            let access = try storeAccess(through: hosts.reconnecting)
-            let survey = try await StackSurvey(of: data, in: design, backups: client, via: access)
-            try await undo(chooseRestore(in: survey, last: await LastRestore.read(of: data.stack, on: hosts)), survey)
-        }
-    }
-
-    private func undo(_ restore: LastRestore, _ survey: StackSurvey) async throws {
-        let (stack, stamp) = (survey.data.stack, restore.stamp)
-        let swap = swap(undoing: restore, survey)
-        try swap.checkServices(survey.services)
-        say("the stack \(stack) as it was before the restore of \(StackNames.time(of: stamp)):")
-        for item in restore.replaced {
-            say("  ~ \(item): \(StackNames.replaced.item(for: item, stamp)) takes its place again")
-        }
-        say("  ~ stopped for the swap: \(swap.users(among: survey.services).joined(separator: ", "))")
-        say("  + the current data is kept, with everything that was written since the restore")
-        try dialogue.agree("Undo the restore?", otherwise: "nothing was changed")
-        let kept = restore.replaced.map { StackNames.undone.item(for: $0, stamp) }
-        try await swap.run(outcome: "the restore of \(stack) is undone\(kept.removalAdvice)")
+        let survey = try await StackSurvey.read(data, in: context)
+        let last: LastRestore? = try await withStoreAccess { await LastRestore.read(of: data.stack, on: $0.hosts) }
+        let restore = try chooseRestore(in: survey, last: last)
+        let heading = "the stack \(data.stack) as it was before the restore of \(StackNames.time(of: restore.stamp)):"
+        let kept = restore.replaced.map { StackNames.undone.item(for: $0, restore.stamp) }
+        var plan = try swap(undoing: restore, survey).plan(
+            after: CopyStep(lines: [heading], restores: []),
+            question: "Undo the restore?",
+            refusal: "nothing was changed",
+            outcome: "the restore of \(data.stack) is undone\(kept.removalAdvice)"
+        )
+        plan.notes.append("  + the current data is kept, with everything that was written since the restore")
+        return plan
     }
 
     /// Returns the restore to undo, with the items that are still to be put back.
     private func chooseRestore(in survey: StackSurvey, last: LastRestore?) throws -> LastRestore {
-        if let unfinished = survey.unfinished, let stamp = unfinished.stamp {
+        if let unfinished = survey.unfinished {
+            let stamp = unfinished.stamp
             return LastRestore(stamp: stamp, replaced: unfinished.items.flatMap { survey.keptForms(of: $0, stamp) })
         }
         let stack = survey.data.stack
@@ -81,7 +76,7 @@ package struct StackRestoreUndo: Workflow {
 
     private func swap(undoing restore: LastRestore, _ survey: StackSurvey) -> StackSwap {
         let stamp = restore.stamp
-        let steps = [StackSwap.Step](restore.replaced) { item in
+        let parts = StackSwap.ordered(restore.replaced) { item in
             let other = StackNames.replaced.name(for: item, stamp)
             return survey.replacement(of: item, by: other, keeping: StackNames.undone.item(for: item, stamp))
         }
@@ -90,10 +85,14 @@ package struct StackRestoreUndo: Workflow {
             let snapshot = survey.backups.last { $0.tags.contains(kept) }
             return snapshot.map { survey.load(of: item, from: $0, keeping: .undone, stamp) }
         }
-        // An interrupted restore may have stopped services for items that it has not reached.
-        let items = survey.unfinished?.items ?? restore.replaced
-        let pending = survey.pendingSwap(of: items, command: survey.undoCommand, stamp: stamp)
-        let record = LastRestore(stamp: stamp, replaced: restore.replaced, isUndone: true)
-        return StackSwap(context: context, survey: survey, pending: pending, steps: steps, dumps: dumps, record: record)
+        return StackSwap(
+            survey: survey,
+            command: survey.undoCommand,
+            // An interrupted restore may have stopped services for items that it has not reached.
+            items: survey.unfinished?.items ?? restore.replaced,
+            parts: parts,
+            dumps: dumps,
+            record: LastRestore(stamp: stamp, replaced: restore.replaced, isUndone: true)
+        )
     }
 }

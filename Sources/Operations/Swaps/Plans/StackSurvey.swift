@@ -7,6 +7,12 @@ import Workspace
 
 /// A stack as the hosts have it now: its services, its data and its backups.
 struct StackSurvey: Sendable {
+    struct UnfinishedRestore: Sendable {
+        var stamp: String
+        var command: String
+        var items: [BackupItem]
+    }
+
     let data: StackData
     let design: Design
     let services: [Docker.Service]
@@ -16,7 +22,13 @@ struct StackSurvey: Sendable {
     /// The volumes and databases that exist, and the dumps that have a backup.
     let existing: [BackupItem]
 
-    init(of data: StackData, in design: Design, backups client: BackupClient, via access: StoreAccess) async throws {
+    static func read(_ data: StackData, in context: OperationContext) async throws -> StackSurvey {
+        let design = try await context.workspace.intent()
+        let client = BackupClient(context)
+        return try await client.withStoreAccess { try await StackSurvey(of: data, in: design, backups: client, via: $0) }
+    }
+
+    private init(of data: StackData, in design: Design, backups client: BackupClient, via access: StoreAccess) async throws {
         self.design = design
         services = try await access.services()
         report = try await client.report()
@@ -43,7 +55,14 @@ struct StackSurvey: Sendable {
     var undoCommand: String { "trivet restore \(name) --undo" }
 
     /// The restore or undo of this stack that was interrupted, if there is one.
-    var unfinished: PendingSwap? { PendingSwap.all(among: services).first { $0.name == name && $0.stamp != nil } }
+    var unfinished: UnfinishedRestore? {
+        for swap in PendingSwap.all(among: services) where swap.name == name {
+            if case .stackRestore(let stamp) = swap.operation {
+                return UnfinishedRestore(stamp: stamp, command: swap.command, items: swap.items)
+            }
+        }
+        return nil
+    }
 
     func exists(_ item: BackupItem) -> Bool {
         let host = host(of: item)
@@ -76,15 +95,6 @@ struct StackSurvey: Sendable {
         var restore = BackupRestore(item: item, snapshot: snapshot, into: label)
         restore.awaitsStop = true
         return restore
-    }
-
-    /// Describes a swap for the labels of the stopped services.
-    func pendingSwap(of items: [BackupItem], command: String, stamp: String) -> PendingSwap {
-        let stacks = ([data.stack] + design.stacks(writingTo: items)).unique
-        var swap = PendingSwap.rollback(of: name, items: items.map(\.withoutHost).unique, stacks: stacks)
-        swap.restoreCommand = command
-        swap.stamp = stamp
-        return swap
     }
 
     /// The host of a local volume or of host data, unless it has left the estate.

@@ -4,25 +4,69 @@ import Estate
 import Planning
 import Systems
 
-/// Swaps all data of a stack while its services are stopped. Everything that can be checked or loaded beforehand is.
-/// After a failure the services start again only if no data has changed.
-struct StackSwap: Workflow {
-    struct Step: Sendable {
+/// The data that the restore of a stack, or its undo, puts into place.
+struct StackSwap: Sendable {
+    /// The swap of one volume or database.
+    struct Part: Sendable {
         let store: any ReplaceableStore
         let replacement: Replacement
+
+        /// The command that replaces the item despite an obstacle to its swap.
+        var manualCommand: String {
+            let (name, other, verb) = (replacement.name, replacement.other, "trivet \(store.command)")
+            guard store.exchangesAtomically else { return "`\(verb) replace \(name) \(other)`" }
+            return "`\(verb) dump \(other) | \(verb) load \(name) --root`"
+        }
     }
 
-    let context: OperationContext
     let survey: StackSurvey
-    let pending: PendingSwap
-    /// The volumes and databases to swap, in the order of ``AllStores/replaceable``.
-    let steps: [Step]
+    /// The command that finishes the swap.
+    let command: String
+    /// All data whose services are stopped. It includes the items that an earlier attempt has put into place.
+    let items: [BackupItem]
+    /// The volumes and databases that remain to be swapped.
+    let parts: [Part]
     let dumps: [BackupRestore]
     /// The record to store once the data is in place.
     let record: LastRestore
 
-    /// The services to stop. Database servers must run to load their dumps, and jobs are only awaited.
-    func users(among services: [Docker.Service]) -> [String] {
+    /// Returns the parts for those of the items that are no dumps, in the order of ``AllStores/replaceable``.
+    static func ordered(_ items: [BackupItem], replacement: (BackupItem) -> Replacement) -> [Part] {
+        AllStores.replaceable.flatMap { store in
+            items.filter { $0.kind == store.kind }.map { Part(store: store, replacement: replacement($0)) }
+        }
+    }
+
+    /// - Parameter copy: the step that names the data to return to, and restores what does not exist yet.
+    func plan(after copy: CopyStep, question: String, refusal: String, outcome: String) throws -> SwapPlan {
+        let stack = survey.data.stack
+        let pending = PendingSwap.stackRestore(
+            of: survey.name,
+            items: items.map(\.withoutHost).unique,
+            stacks: ([stack] + survey.design.stacks(writingTo: items)).unique,
+            stamp: record.stamp,
+            command: command
+        )
+        let hold = try ServiceHold(for: pending, among: survey.services) { users(of: pending, among: $0) }
+        // Dumps come first, because they fail most often, and leave the data unchanged when they do.
+        var steps: [any SwapStep] = [copy, DumpStep(dumps, command: command)]
+        for step in replacementSteps { steps.append(step) }
+        steps.append(LastRestoreStep(record: record, stack: stack))
+        return SwapPlan(
+            subject: stack,
+            command: "trivet restore",
+            question: question,
+            refusal: refusal,
+            steps: steps,
+            hold: hold,
+            notes: hold.names.isEmpty ? [] : ["  ~ stopped for the swap: \(hold.names.joined(separator: ", "))"],
+            outcome: outcome,
+            wayBack: record.isUndone ? nil : "To return to the previous data, run `\(survey.undoCommand)`"
+        )
+    }
+
+    /// The services to stop. Database servers must run to load their dumps.
+    private func users(of pending: PendingSwap, among services: [Docker.Service]) -> [String] {
         let servers = dumps.map(\.item.service)
         let hasDatabase = pending.items.contains { !$0.kind.isFiles }
         let affected = services.filter { pending.affects($0) && !$0.isJob && !servers.contains($0.spec.name) }
@@ -31,82 +75,26 @@ struct StackSwap: Workflow {
             service.spec.mode?.replicated != nil || hasDatabase || pending.mountsHostData(service)
                 || service.trivetVolumes.contains(where: pending.volumes.contains)
         }
-        return users.map(\.spec.name).sorted()
+        return users.map(\.spec.name)
     }
 
-    /// Throws if a service that uses the data cannot be stopped, or if another swap of the data is unfinished.
-    func checkServices(_ services: [Docker.Service]) throws {
-        let names = users(among: services)
-        for service in services where names.contains(service.spec.name) {
-            _ = try ServiceChange.hold(pending).command(for: ServiceChange.Service(service))
-        }
-        let others = PendingSwap.all(among: services).filter { !pending.finishes($0) }
-        let rival = others.first { pending.sharesData(with: $0) || $0.stacks.contains(survey.data.stack) }
-        guard let rival else { return }
-        throw Failure(
-            .refused,
-            "\(survey.name) cannot be restored until \(rival.title) has finished",
-            next: "run `\(rival.command)`, or give it up with `\(rival.commandsToGiveUp(among: services))`"
-        )
-    }
-
-    /// Swaps the data under the estate's lock, and tells the operator `outcome` once the services run again.
-    func run(outcome: String) async throws {
-        try await change(survey.data.stack, by: "trivet restore") { locked in
-            let access = try storeAccess(through: locked.reconnecting)
-            let services = try await access.services()
-            try checkUnchanged(services)
-            try checkServices(services)
-            try await refuseObstacles(access)
-            let hold = ServiceHold(names: users(among: services), swap: pending, access: access)
-            try await BackupClient(context).follow(access.hosts.reachable) { follower, report in
-                var attempt = StackSwapAttempt(swap: self, hold: hold, follower: follower, report: report)
-                try await attempt.run()
-            }
-            return outcome
-        }
-    }
-
-    /// The prompt and the copies take place without the lock, so another restore may have run meanwhile.
-    private func checkUnchanged(_ services: [Docker.Service]) throws {
-        guard PendingSwap.all(among: services).first(where: pending.finishes) != survey.unfinished else { return }
-        throw Failure(
-            .refused,
-            "another restore of \(survey.name) has run since the confirmation prompt, so nothing was replaced",
-            next: "run the same command again to see the new plan"
-        )
-    }
-
-    private func refuseObstacles(_ access: StoreAccess) async throws {
-        for step in steps {
-            let (name, other) = (step.replacement.name, step.replacement.other)
-            guard let obstacle = try await step.store.obstacle(to: step.replacement, via: access) else { continue }
-            let manual: String = steps.map(\.manualCommand).joined(separator: "; ")
-            let hasHostData: Bool = steps.contains { $0.store.kind.isHostData }
-            throw Failure(
-                .refused,
-                "nothing was replaced, because \(other) cannot take the place of \(name)",
-                words: obstacle,
-                next: "remove that obstacle, and run `\(pending.command)`"
-                    + (hasHostData ? "" : ". Or pause the stack, and replace each item: \(manual)")
-            )
-        }
+    private var replacementSteps: [ReplacementStep] {
+        let manual: String = parts.map(\.manualCommand).joined(separator: "; ")
+        let hasHostData: Bool = parts.contains { $0.store.kind.isHostData }
+        let alternative: String = hasHostData ? "" : ". Or pause the stack, and replace each item: \(manual)"
+        let role = ReplacementStep.Role.part(obstacleAdvice: "remove that obstacle, and run `\(command)`\(alternative)")
+        let losses: ReplacementStep.Losses = record.isUndone ? .ignored : .confirmedLater
+        return parts.map { ReplacementStep($0.replacement, in: $0.store, role: role, losses: losses) }
     }
 }
 
-extension StackSwap.Step {
-    /// The command that replaces the item despite an obstacle to its swap.
-    fileprivate var manualCommand: String {
-        let (name, other, verb) = (replacement.name, replacement.other, "trivet \(store.command)")
-        guard store.exchangesAtomically else { return "`\(verb) replace \(name) \(other)`" }
-        return "`\(verb) dump \(other) | \(verb) load \(name) --root`"
-    }
-}
+/// Records the restore on the hosts before its services start, so that it can be undone as soon as it has ended.
+private struct LastRestoreStep: SwapStep {
+    let record: LastRestore
+    let stack: String
 
-extension [StackSwap.Step] {
-    init(_ items: [BackupItem], replacement: (BackupItem) -> Replacement) {
-        self = AllStores.replaceable.flatMap { store in
-            items.filter { $0.kind == store.kind }.map { StackSwap.Step(store: store, replacement: replacement($0)) }
-        }
+    func exchange(via access: SwapAccess) async throws -> SwapResult {
+        try await record.store(for: stack, on: access.hosts)
+        return .changed(nil)
     }
 }
