@@ -61,6 +61,4 @@ package protocol DataExchange: Sendable {
     var pending: PendingSwap? { get }
     /// Swaps the data, and returns a message for the operator that describes the result.
     func run() async throws -> String
-    /// After a failure, returns the reason why the services must stay stopped, if there is one.
-    func obstacleToRestart(after failure: Failure) async -> Failure?
 }

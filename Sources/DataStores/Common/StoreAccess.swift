@@ -57,16 +57,6 @@ package struct StoreAccess: Sendable {
         self.say = say
     }
 
-    /// Throws if the operator has pressed Ctrl-C, so that the command stops before it replaces any data.
-    package func checkInterruption(of replacement: Replacement) throws {
-        guard isStopping() else { return }
-        throw Failure(
-            .interrupted,
-            "interrupted: \(replacement.name) was not replaced",
-            next: "run the same command to start again"
-        )
-    }
-
     func lines(of command: Command, on host: String) async throws -> [String] {
         try await hosts.run(command, on: host, "the data cannot be read", next: "trivet status").lines
     }

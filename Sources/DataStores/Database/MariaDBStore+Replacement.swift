@@ -92,8 +92,6 @@ private struct TableExchange: DataExchange {
             _ = try? await access.hosts.ask(BackupsAPI.request, [BackupItem(.database, replacement.name)], within: 30)
         }
     }
-
-    func obstacleToRestart(after failure: Failure) -> Failure? { nil }
 }
 
 extension DatabaseReplacement {

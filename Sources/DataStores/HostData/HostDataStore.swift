@@ -119,8 +119,6 @@ extension HostDataStore {
             if let kept = result.lines.last { access.say("the replaced files are kept in \(kept.visible) on \(host)") }
             return "\(source) is replaced"
         }
-
-        func obstacleToRestart(after failure: Failure) async -> Failure? { nil }
     }
 
     func existingItems(via access: StoreAccess) async throws -> [BackupItem] {

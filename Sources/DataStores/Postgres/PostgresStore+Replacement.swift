@@ -159,6 +159,4 @@ private struct DatabaseRenaming: DataExchange {
         let exists = contents.database(named: replacement.name) != nil
         return exists == keepsOld && contents.database(named: replacement.other) != nil
     }
-
-    func obstacleToRestart(after failure: Failure) -> Failure? { nil }
 }

@@ -14,8 +14,6 @@ struct VolumeExchange: DataExchange {
     private let host: String?
     /// Whether the volume to replace existed when the exchange was prepared.
     private var existed = false
-    /// Whether an interrupted run has left services stopped. That run may already have renamed the old volume.
-    private let continuesEarlierRun: Bool
     /// Whether an interrupted run has already renamed both volumes, so that only the services remain to be started.
     private let isRenamed: Bool
 
@@ -39,7 +37,6 @@ struct VolumeExchange: DataExchange {
         // Find the services to stop and restart. Leave out jobs, because restarting one would rerun it (a schema
         // migration, for example) on the restored data.
         users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
-        continuesEarlierRun = !earlier.isEmpty
         isRenamed = renamed != nil
         self.replacement = replacement
         self.access = access
@@ -98,25 +95,10 @@ struct VolumeExchange: DataExchange {
         if isRenamed {
             return "the volume \(name) is in place and \(replacement.other) is gone, so nothing was left to rename"
         }
-        try access.checkInterruption(of: replacement)
         access.say("replacing \(name) with \(replacement.other)")
         try await rename()
         return "\(name) is replaced"
             + (existed ? "; `trivet volume replace \(name) \(replacement.aside)` undoes it" : "")
-    }
-
-    /// Returns an error if the failed swap may have left the volume missing. Its services must then stay stopped,
-    /// because they would start with a new, empty volume.
-    func obstacleToRestart(after failure: Failure) async -> Failure? {
-        let mayBeGone = existed ? failure.kind != .interrupted : continuesEarlierRun
-        guard mayBeGone, !has(name, await listVolumesWithRetry()) else { return nil }
-        return Failure(
-            .failed,
-            existed
-                ? "the volume \(name) may have been renamed to \(replacement.aside)"
-                : "\(name) has been missing since an interrupted replacement",
-            next: pending.map { "its services stay stopped until `\($0.command)` has finished" }
-        )
     }
 
     /// Requests the rename from an agent. It retries for a minute, because the agent refuses while containers are
