@@ -58,12 +58,16 @@ package struct BackupClient: Workflow {
 
     /// Runs each restore on a suitable host.
     ///
-    /// - Parameter skipsPresent: whether data that already exists under the new name counts as restored.
-    func restore(_ restores: [BackupRestore], skipsPresent: Bool) async throws {
+    /// - Parameters:
+    ///   - skipsPresent: whether data that already exists under the new name counts as restored.
+    ///   - replayAdvice: the next step if a point-in-time restore fails, in place of that for a single database.
+    func restore(_ restores: [BackupRestore], skipsPresent: Bool, replayAdvice: String? = nil) async throws {
         let hosts = try await report().hosts
         let first = try workspace.estate().hosts.first?.name
         try await follow(hosts.map(\.host)) { follower, report in
-            try await Restorer(follower, isAll: skipsPresent, report: report).run(restores, on: hosts, first: first)
+            var restorer = Restorer(follower, isAll: skipsPresent, report: report)
+            restorer.replayAdvice = replayAdvice
+            try await restorer.run(restores, on: hosts, first: first)
         }
     }
 

@@ -11,6 +11,7 @@ package struct Restorer: Sendable {
     private let follower: BackupFollower
     private let isAll: Bool
     private let report: Reporter
+    var replayAdvice: String?
 
     /// Creates a restorer that runs its jobs through `follower`.
     ///
@@ -65,7 +66,7 @@ package struct Restorer: Sendable {
         // If a point-in-time restore fails, suggest restoring the backup alone, because a replayed transaction may be
         // the cause.
         let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the binary log"
-        try record.check(next: restore.until == nil ? nil : plain)
+        try record.check(next: restore.until == nil ? nil : replayAdvice ?? plain)
         let time = record.ended.map { " in \(Age.text(Int($0.timeIntervalSince(record.began))))" } ?? ""
         let what = [restore.table, restore.path].compactMap { $0.map { "\($0) of " } }.joined() + "\(restore.item)"
         let place = restore.isInPlace == true ? " in place, with the previous version kept as" : " as"
