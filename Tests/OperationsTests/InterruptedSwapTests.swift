@@ -1,9 +1,11 @@
 import EngineTypes
 import Estate
+import FoundationEssentials
 import Planning
 import Systems
 import Testing
 
+@testable import Hosts
 @testable import Operations
 
 @Suite(.serialized) struct `An interrupted data swap` {
@@ -51,6 +53,14 @@ import Testing
         #expect(await world.refusal(toRemove: "site")?.kind == .refused)
         try await world.rollBack()
         #expect(replicas == SwapWorld.replicas)
+    }
+
+    @Test func `a stack without a change is checked while a swap holds its services`() async throws {
+        await mixTheData()
+        let services = try await world.services().map { $0.observed(in: "site") }
+        let json = String(decoding: try JSONEncoder().encode(Stack.Observed(services: services)), as: UTF8.self)
+        let observed = [Observation(json: json), Stack.absent, Observation(json: nil)]
+        #expect(StackDataCheck.heldStacks(["site", "new", "unread"], observed) == ["site"])
     }
 
     @Test func `resume asks before it starts a service on mixed data, even after a pause`() async throws {

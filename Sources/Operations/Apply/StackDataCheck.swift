@@ -1,6 +1,7 @@
 import AgentAPI
 import EngineTypes
 import Estate
+import FoundationEssentials
 import Planning
 import Systems
 
@@ -13,9 +14,20 @@ struct StackDataCheck {
     var obstacles: [Failure] = []
     var warnings: [String] = []
 
+    /// Returns the stacks whose services an unfinished swap keeps stopped. They need the check even without a change,
+    /// because an empty plan would otherwise report them as deployed.
+    ///
+    /// - Parameter observed: the state of each stack, in the order of the names.
+    static func heldStacks(_ names: [String], _ observed: [Observation]) -> [String] {
+        zip(names, observed).compactMap { (name: String, observation: Observation) -> String? in
+            let stack = try? JSONDecoder().decode(Stack.Observed.self, from: Data((observation.json ?? "").utf8))
+            return stack?.services.contains { $0.hold != nil } == true ? name : nil
+        }
+    }
+
     /// Checks whether the changed stacks will still find their data.
     ///
-    /// - Parameter changed: the names of the stacks that the plan deploys or removes.
+    /// - Parameter changed: the names of the stacks that the plan deploys or removes, or that are held.
     static func run(on changed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
         let stacks = design.stacks.filter { changed.contains($0.name) }
         // Before the Swarm is initialised, there are no services to check.

@@ -250,7 +250,8 @@ extension Survey {
         let removed: [ResourceID: String] = items.reduce(into: [:]) { names, item in
             if case .retired(let retired) = item.resource { names[item.resource.id] = retired.target.name }
         }
-        let data = await StackDataCheck.run(on: deployed.union(removed.values), in: design, hosts)
+        let held = StackDataCheck.heldStacks(items.map(\.resource.id.name), observed)
+        let data = await StackDataCheck.run(on: deployed.union(removed.values).union(held), in: design, hosts)
         lacking.merge(data.refusals) { _, swap in swap }
         let local = await LocalVolumeCheck.warnings(for: design.stacks.filter { deployed.contains($0.name) }, hosts)
         let security = SecurityOptionCheck(items, observed, in: design)
