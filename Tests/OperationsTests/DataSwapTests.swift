@@ -21,14 +21,11 @@ import Testing
         stopping: @escaping @Sendable () -> Bool = { false }
     ) async throws -> String {
         let bench = try await Workbench()
-        let access = try EstateClient(bench.context(estate)).storeAccess(through: estate, stopping: stopping)
-        let replacement = Replacement(name: "site_pages", other: "copy", aside: "old")
-        return try await DataSwap(
-            store: VolumeStore(),
-            replacement: replacement,
-            access: access,
-            timeout: .seconds(300)
-        ).run()
+        let context = bench.context(estate, operator: FakeOperator(pressedControlC: stopping))
+        var replacer = try DataReplacer(context, store: VolumeStore(), name: "site_pages", other: "copy")
+        replacer.replacement.aside = "old"
+        try await replacer.confirmAndRun()
+        return estate.said.last ?? ""
     }
 
     private static func failures(_ body: () async throws -> String) async -> [Failure] {
@@ -43,9 +40,10 @@ import Testing
         #expect(try await Self.replace(estate) == Self.outcome)
         #expect(
             estate.said == [
+                "  ~ site_pages: replace its files with those of copy, and keep the old files in old; services that use it are stopped meanwhile",
                 "site_web is stopped; if this is interrupted, `trivet volume replace site_pages copy` finishes it",
                 "replacing site_pages with copy", "waiting: the volume site_pages is used by a container",
-                "site_web is running again",
+                "site_web is running again", Self.outcome,
             ]
         )
         #expect(estate.now.volumes == ["site_pages", "old"])
@@ -71,7 +69,7 @@ import Testing
     @Test func `it waits for an agent that responds late`() async throws {
         let estate = Self.estate { $0.lateAgents = ["b", "b"] }
         #expect(try await Self.replace(estate) == Self.outcome)
-        #expect(estate.said.first == "waiting for the agent of b to respond")
+        #expect(estate.said.dropFirst().first == "waiting for the agent of b to respond")
     }
 
     @Test(arguments: [false, true])
@@ -146,8 +144,14 @@ import Testing
             state.services["site_web"]?.replicas = 0
             state.services["site_web"]?.labels = ["trivet.paused": "2", "trivet.undoing": "replacement"]
         }
-        let failures = await Self.failures { try await Self.replace(estate, stopping: { true }) }
-        #expect(failures.last?.what == "site_pages has been missing since an interrupted replacement")
+        let failures = await Self.failures {
+            try await Self.replace(estate) { estate.now.services["site_web"]?.labels["trivet.swaps"] != nil }
+        }
+        #expect(failures.first?.kind == .interrupted)
+        #expect(
+            failures.last?.what
+                == "the replacement of site_pages did not finish, so its volume may be missing, and its services stay stopped"
+        )
         #expect(estate.now.services["site_web"]?.replicas == 0)
     }
 
@@ -155,7 +159,7 @@ import Testing
         let estate = Self.estate { $0.services["site_web"]?.replicas = 0 }
         #expect(try await Self.replace(estate) == Self.outcome)
         #expect(
-            estate.said.first
+            estate.said.dropFirst().first
                 == "site_web has no tasks; run `trivet apply` to restore the replica count from its Compose file"
         )
     }

@@ -11,16 +11,15 @@ import Testing
 
 @Suite(.serialized) struct `The restore of a stack's dump` {
     private let world: SwapWorld
-    private let restore = BackupRestore(
-        item: BackupItem(.dump, "site_db"),
-        snapshot: Restic.Snapshot(id: "ab", time: Date(timeIntervalSince1970: 0), paths: ["/x"], tags: []),
-        into: "before-1"
-    )
+    private let snapshot = Restic.Snapshot(id: "ab", time: Date(timeIntervalSince1970: 0), paths: ["/x"], tags: [])
 
-    init() async throws { world = try await SwapWorld() }
+    init() async throws {
+        world = try await SwapWorld()
+        world.estate.change { $0.services["site_db"] = .init() }
+    }
 
     /// A host whose job writes one log before the signal to swap, and another after it.
-    private final class Job: HostAccessWrapper {
+    final class Job: HostAccessWrapper {
         let estate: FakeEstate
         var hosts: any HostAccess { estate }
         private let logs: [String]
@@ -54,28 +53,28 @@ import Testing
             let record = heading.withLock { $0 }.flatMap {
                 BackupRecord(log: "\($0)\n\(log)", host: host, isAlive: !log.hasSuffix("power cut"))
             }
-            let report = HostBackups(host: host, records: [record].compactMap(\.self))
+            var report = HostBackups(host: host, records: [record].compactMap(\.self))
+            report.loadsBeside = true
             return String(decoding: try StatusCoding.encoder().encode(report), as: UTF8.self)
         }
     }
 
-    private func run(_ job: Job, agrees: Bool = true) async -> Failure? {
+    private func failures(_ job: Job, agreesToLoss: Bool = true) async -> [Failure] {
+        // The first question is about the plan, which has not taken the lock yet.
+        let person = FakeOperator(agrees: { agreesToLoss || job.estate.now.lock == nil })
+        var context = world.bench.context(world.estate, operator: person)
+        context.connections = DumpHosts(job: job)
         do {
-            let context = world.bench.context(world.estate, operator: FakeOperator(agrees: { agrees }))
-            var swap = PendingSwap.rollback(of: "dump/site_db", items: [], stacks: ["site"])
-            swap.restoreCommand = "trivet restore dump/site_db --replace"
-            let hold = ServiceHold(
-                names: ["site_web"],
-                swap: swap,
-                access: try EstateClient(context).storeAccess(through: job)
-            )
-            let follower = BackupFollower(job, time: context.time, stopping: { false }, progress: { _ in })
-            _ = try await DumpSwap(context: context, restore: restore, host: "a", hold: hold, isRetry: false)
-                .run(by: follower, report: { _ in })
-            return nil
+            let plan = try await DumpRestoring(context, item: BackupItem(.dump, "site_db"), snapshot: snapshot).plan()
+            try await plan.run(in: context)
+            return []
         } catch {
-            return (error as? Failures)?.all.first ?? Failure.of(error)
+            return (error as? Failures)?.all ?? [Failure.of(error)]
         }
+    }
+
+    private func run(_ job: Job, agrees: Bool = true) async -> Failure? {
+        await failures(job, agreesToLoss: agrees).first
     }
 
     private var replicas: Int? { world.estate.now.services["site_web"]?.replicas }
@@ -110,8 +109,9 @@ import Testing
 
     @Test(arguments: ["stage: saving\npower cut", "stage: swapping\nEND 2 1"])
     func `can be given up after an unknown outcome, and blocks no other stack`(log: String) async throws {
-        let failure = await run(Job(world.estate, before: "stage: loaded", after: log))
-        #expect(failure?.next?.hasSuffix("run `trivet service resume site_web`") == true)
+        let failure = await failures(Job(world.estate, before: "stage: loaded", after: log)).last
+        let commands = ["site_cron", "site_web", "site_worker"].map { "trivet service resume \($0)" }
+        #expect(failure?.next?.hasSuffix("run `\(commands.joined(separator: "; "))`") == true)
         #expect(replicas == 0)
         #expect(try await world.apply() == ["stats_reader"])
         #expect(await world.refusal(toRemove: "site") == nil)

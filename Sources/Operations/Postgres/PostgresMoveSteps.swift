@@ -26,7 +26,8 @@ extension PostgresMove {
         func describe(via access: SwapAccess) async throws -> [String] {
             let (service, database) = (move.request.service, move.database)
             guard !move.request.isBack else {
-                let change = "  ~ \(service): replace its data with \(database), and keep the old data under another name"
+                let change =
+                    "  ~ \(service): replace its data with \(database), and keep the old data under another name"
                 guard progress.hasService, progress.pending == nil else { return [change] }
                 return [change, "  ! \(service) is already running, so it may have rows that \(database) lacks"]
             }
@@ -75,7 +76,12 @@ extension PostgresMove {
             while true {
                 do {
                     let hosts = access.sessions
-                    return try await PostgresCopy(move.request, database: move.database, of: move.access, through: hosts)
+                    return try await PostgresCopy(
+                        move.request,
+                        database: move.database,
+                        of: move.access,
+                        through: hosts
+                    )
                 } catch let failure as Failure where failure.kind == .refused && time.now() < deadline {
                     guard !access.isStopping else { throw Failure(.interrupted, "interrupted: nothing was moved") }
                     try await time.sleep(.seconds(2))

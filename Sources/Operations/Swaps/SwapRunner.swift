@@ -117,7 +117,12 @@ extension SwapRunner {
     private func conclude(on hosts: [Host]) async throws {
         let outcome = plan.outcome ?? messages.joined(separator: "\n")
         if !machine.isAbandoned, !outcome.isEmpty {
-            let note = JournalNote(who: dialogue.operatorName, what: plan.command, subject: plan.subject, detail: outcome)
+            let note = JournalNote(
+                who: dialogue.operatorName,
+                what: plan.command,
+                subject: plan.subject,
+                detail: outcome
+            )
             await record(note, among: hosts)
             say(outcome)
         }

@@ -68,7 +68,9 @@ package struct PendingSwap: Sendable, Hashable {
     }
 
     package static func dumpRestore(of service: String, in stack: String, command: String) -> PendingSwap {
-        PendingSwap(decoding: Stored(kind: .rollback, name: "dump/\(service)", stacks: [stack], restoreCommand: command))
+        PendingSwap(
+            decoding: Stored(kind: .rollback, name: "dump/\(service)", stacks: [stack], restoreCommand: command)
+        )
     }
 
     /// - Parameter stacks: the restored stack, followed by the other stacks that write to its data.

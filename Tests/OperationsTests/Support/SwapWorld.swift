@@ -85,12 +85,9 @@ struct SwapWorld {
         let number = estate.now.heard.count
         let other = existing ?? "copy\(number)"
         if existing == nil { estate.change { $0.volumes.insert(other) } }
-        _ = try await DataSwap(
-            store: VolumeStore(),
-            replacement: Replacement(name: volume, other: other, aside: "old\(number)"),
-            access: try EstateClient(bench.context(estate)).storeAccess(through: estate),
-            timeout: .seconds(3)
-        ).run()
+        var replacer = try DataReplacer(bench.context(estate), store: VolumeStore(), name: volume, other: other)
+        replacer.replacement.aside = "old\(number)"
+        try await replacer.confirmAndRun(timeout: .seconds(3))
     }
 
     func rollBack() async throws {

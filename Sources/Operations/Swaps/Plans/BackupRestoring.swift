@@ -64,7 +64,8 @@ package struct BackupRestoring: Workflow {
         for restore in restores { try restore.item.store?.check(restore) }
         let replacer = replace ? try replacer(for: first) : nil
         let without = try workspace.estate().backup?.without ?? []
-        var warnings: [String] = restores.compactMap(catalog.warning) + restores.flatMap { $0.omissions(without: without) }
+        var warnings: [String] =
+            restores.compactMap(catalog.warning) + restores.flatMap { $0.omissions(without: without) }
         if what != nil, first.path == nil, table == nil, let hint = await stackHint(for: first.item) {
             warnings.append(hint)
         }

@@ -39,7 +39,10 @@ struct DataRollback: Workflow {
         }
 
         func exchange(via access: SwapAccess) async throws -> SwapResult {
-            try await UpdateClient(context: access.context, hosts: access.hosts).rollBackImage(name, from: rollback.last)
+            try await UpdateClient(context: access.context, hosts: access.hosts).rollBackImage(
+                name,
+                from: rollback.last
+            )
             return .changed(nil)
         }
     }

@@ -77,7 +77,12 @@ struct StackRestorePlan: Sendable {
             record: LastRestore(stamp: stamp, replaced: replaced)
         )
         let question = "Replace the data of \(survey.data.stack)?"
-        var plan = try swap.plan(after: copyStep(), question: question, refusal: "nothing was restored", outcome: outcome)
+        var plan = try swap.plan(
+            after: copyStep(),
+            question: question,
+            refusal: "nothing was restored",
+            outcome: outcome
+        )
         plan.notes.append("  + the current data is kept, and `\(survey.undoCommand)` returns to it")
         return plan
     }

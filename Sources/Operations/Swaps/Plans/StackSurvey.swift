@@ -25,10 +25,14 @@ struct StackSurvey: Sendable {
     static func read(_ data: StackData, in context: OperationContext) async throws -> StackSurvey {
         let design = try await context.workspace.intent()
         let client = BackupClient(context)
-        return try await client.withStoreAccess { try await StackSurvey(of: data, in: design, backups: client, via: $0) }
+        return try await client.withStoreAccess {
+            try await StackSurvey(of: data, in: design, backups: client, via: $0)
+        }
     }
 
-    private init(of data: StackData, in design: Design, backups client: BackupClient, via access: StoreAccess) async throws {
+    private init(of data: StackData, in design: Design, backups client: BackupClient, via access: StoreAccess)
+        async throws
+    {
         self.design = design
         services = try await access.services()
         report = try await client.report()
