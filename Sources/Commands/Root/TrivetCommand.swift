@@ -78,7 +78,7 @@ package struct TrivetCommand: AsyncParsableCommand {
     private static let internalCommands: [any ParsableCommand.Type] = [
         AgentCommand.self, RouterCommand.self, HostSessionCommand.self, VolumeStandInCommand.self,
         DatabaseChangesCommand.self, HandOverLeadCommand.self, RequestRecorderCommand.self, EdgeStandInCommand.self,
-        DNSChallengeCommand.self, MoveJobCommand.self, PostgresRouterCommand.self,
+        DNSChallengeCommand.self, MoveJobCommand.self, BackupJobCommand.self, PostgresRouterCommand.self,
         VolumeFilesCommand.self, HostJobCommand.self,
     ]
 
