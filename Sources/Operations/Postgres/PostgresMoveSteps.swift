@@ -76,12 +76,14 @@ extension PostgresMove {
             while true {
                 do {
                     let hosts = access.sessions
-                    return try await PostgresCopy(
+                    var copy = try await PostgresCopy(
                         move.request,
                         database: move.database,
                         of: move.access,
                         through: hosts
                     )
+                    copy.isStopping = { access.isStopping }
+                    return copy
                 } catch let failure as Failure where failure.kind == .refused && time.now() < deadline {
                     guard !access.isStopping else { throw Failure(.interrupted, "interrupted: nothing was moved") }
                     try await time.sleep(.seconds(2))
