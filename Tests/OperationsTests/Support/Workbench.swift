@@ -103,14 +103,26 @@ final class FakePrograms: Programs {
         pieces: @escaping @Sendable () async -> [UInt8]?,
         onLine: @escaping @Sendable (String) async -> Void
     ) async -> Int32 {
-        // A build keeps its input open after the mark.
+        // A build and a job keep their input open after its end.
         var input: [UInt8] = []
         while let piece = await pieces() {
             input += piece
-            if piece == Array(ImageScript.mark.utf8) { break }
+            if piece == Array(ImageScript.mark.utf8) || piece == HostJobInput.end { break }
         }
         fed.withLock { [input] in $0 = input }
         return await follow(command, onLine: onLine)
+    }
+
+    func read(
+        from command: Command,
+        input: [UInt8],
+        onLine: @escaping @Sendable (String) -> Void,
+        onBytes: ([UInt8]) async throws -> Void
+    ) async throws -> Int32 {
+        let result = run(command)
+        try await onBytes(Array(result.output.utf8))
+        result.errors.split(separator: "\n").forEach { onLine(String($0)) }
+        return result.status
     }
 }
 
