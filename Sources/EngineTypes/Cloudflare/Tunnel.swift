@@ -8,13 +8,7 @@ extension Cloudflare {
         package var name: String
         /// The source of the ingress rules: `cloudflare` if Cloudflare stores them, or `local` if each connector has
         /// its own.
-        package var source: String?
-
-        package init(id: String, name: String, source: String? = "cloudflare") {
-            self.id = id
-            self.name = name
-            self.source = source
-        }
+        package var source: String? = "cloudflare"
 
         /// The host name that DNS records point to in order to use this tunnel.
         package var address: String { "\(id).cfargotunnel.com" }
@@ -22,9 +16,7 @@ extension Cloudflare {
 
     /// A `cloudflared` process that is connected to a tunnel.
     package struct Connector: Decodable, Sendable, Equatable {
-        package struct Connection: Decodable, Sendable, Equatable {}
         package var id: String
-        package var conns: [Connection]?
     }
 
     /// A tunnel's ingress rule, which forwards matching requests to a service.

@@ -52,18 +52,22 @@ package struct BackupClient: Workflow {
         return design.stacks.first { $0.name == name }.map { StackData($0, in: design.estate) }
     }
 
-    func wish(_ items: [BackupItem]) async throws -> [HostBackups.BackupRequest] {
+    package func wish(_ items: [BackupItem]) async throws -> [HostBackups.BackupRequest] {
         try await agents.send(BackupsAPI.request, items, to: hosts(), within: 30)
     }
 
     /// Runs each restore on a suitable host.
     ///
-    /// - Parameter skipsPresent: whether data that already exists under the new name counts as restored.
-    func restore(_ restores: [BackupRestore], skipsPresent: Bool) async throws {
+    /// - Parameters:
+    ///   - skipsPresent: whether data that already exists under the new name counts as restored.
+    ///   - replayAdvice: the next step if a point-in-time restore fails, in place of that for a single database.
+    func restore(_ restores: [BackupRestore], skipsPresent: Bool, replayAdvice: String? = nil) async throws {
         let hosts = try await report().hosts
         let first = try workspace.estate().hosts.first?.name
         try await follow(hosts.map(\.host)) { follower, report in
-            try await Restorer(follower, isAll: skipsPresent, report: report).run(restores, on: hosts, first: first)
+            var restorer = Restorer(follower, isAll: skipsPresent, report: report)
+            restorer.replayAdvice = replayAdvice
+            try await restorer.run(restores, on: hosts, first: first)
         }
     }
 

@@ -33,7 +33,7 @@ package enum BackupsSystem: System {
         let inner: [String] = HostData.innerPaths(of: design.stacks, without: values.without)
         values.innerPaths = inner.isEmpty ? nil : inner
         // The apply that deploys the stacks ends the recovery, and must leave nothing for the next plan to change.
-        let awaited: [String] = hostData.filter { design.recoveredData.contains($0.item) }.map(\.source)
+        let awaited: [String] = hostData.filter { design.observed.recoveredData.contains($0.item) }.map(\.source)
         values.awaitedData = awaited.isEmpty || design.selection.has(StacksSystem.name) ? nil : awaited
         var files = [
             File(settings, SealedText(values.text)),
@@ -55,9 +55,8 @@ package enum BackupsSystem: System {
             ]
         }
         // Hide the estate's files from plans, because they may contain sensitive data.
-        files.append(
-            File(estate, SealedText(secret: "the estate's files", Secret(text(design.directory))), mode: "0600")
-        )
+        let sealed = Secret(JSONEncoder.fileText(design.directory))
+        files.append(File(estate, SealedText(secret: "the estate's files", sealed), mode: "0600"))
         return [
             .packages(Packages("backups", ["openssh-client", "restic"])),
             .directory(Directory(directory, mode: "0700")),
@@ -72,12 +71,5 @@ package enum BackupsSystem: System {
             secretName: secret.name,
             password: design.passwords[secret.name] ?? Secret("")
         )
-    }
-
-    private static func text(_ files: [String: String]) -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // No error handling is needed, because encoding strings as JSON cannot fail.
-        return encoder.text(files) + "\n"
     }
 }

@@ -29,28 +29,10 @@ package struct SwarmMember: Sendable, Equatable {
     package var manager: Bool
     /// The Swarm's nodes, or nil on a worker or a manager without a quorum.
     package var nodes: [SwarmNode]?
-    package var heartbeat: Int
-    package var taskHistory: Int
+    package var heartbeat = 2
+    package var taskHistory = 5
     /// The address that the node advertises, or nil if Docker does not report one.
     package var address: String?
-
-    package init(
-        node: String,
-        cluster: String?,
-        manager: Bool,
-        nodes: [SwarmNode]?,
-        heartbeat: Int = 2,
-        taskHistory: Int = 5,
-        address: String? = nil
-    ) {
-        self.address = address
-        self.node = node
-        self.cluster = cluster
-        self.manager = manager
-        self.nodes = nodes
-        self.heartbeat = heartbeat
-        self.taskHistory = taskHistory
-    }
 }
 
 /// A node in a manager's list.
@@ -59,27 +41,13 @@ package struct SwarmNode: Sendable, Equatable {
     /// See ``Docker/Node/name``.
     package var name: String
     package var manager: Bool
-    package var leader: Bool
-    package var ready: Bool
+    package var leader = false
+    package var ready = true
     /// Whether the node's availability is `drain`, so that it runs no tasks.
-    package var isDrained: Bool
+    package var isDrained = false
+}
 
-    package init(
-        id: String,
-        name: String,
-        manager: Bool,
-        leader: Bool = false,
-        ready: Bool = true,
-        isDrained: Bool = false
-    ) {
-        self.id = id
-        self.name = name
-        self.manager = manager
-        self.leader = leader
-        self.ready = ready
-        self.isDrained = isDrained
-    }
-
+extension SwarmNode {
     init(_ node: Docker.Node) {
         self.init(
             id: node.id,

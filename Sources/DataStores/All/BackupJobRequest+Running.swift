@@ -1,0 +1,89 @@
+import Dispatch
+import Engines
+import Glibc
+package import Hosts
+package import Planning
+package import Systems
+
+/// Every backup job can be interrupted and run again.
+extension BackupJobRequest: HostJob {
+    package typealias Fault = JobFailure
+    package static let name = "backup"
+
+    /// The last line of the job's log records it, as it does the status of a job that was killed.
+    package static func exitStatus(for fault: JobFailure) -> Int32 { Int32(clamping: fault.status) }
+
+    package func command() throws -> Command { try command(program: places.program, timeout: 60) }
+
+    /// SIGTERM cancels the job, so that it can remove its temporary data.
+    package func run(in job: HostJobContext<BackupEvent>) async throws -> NoReply {
+        let context = JobContext(request: self, log: JobLog.reporting { job.report($0) })
+        signal(SIGTERM, SIG_IGN)
+        let work = Task { try await BackupWork(context: context).perform() }
+        let termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
+        termination.setEventHandler { work.cancel() }
+        termination.resume()
+        defer { termination.cancel() }
+        guard case .failure(let error) = await work.result else { return NoReply() }
+        throw work.isCancelled ? JobFailure(128 + Int(SIGTERM), "the job was stopped") : JobFailure(error)
+    }
+}
+
+private struct BackupWork: Sendable {
+    let context: JobContext
+    private var repository: ResticRepository { context.repository }
+
+    func perform() async throws {
+        switch context.request.job {
+        case .tidy: try await Pruning(repository: repository).run(context.settings)
+        case .check(let part): try await repository.check(part: part)
+        case .save(let item):
+            try await repository.awaitLocks(.exclusive)
+            try await save(item)
+        case .prove(let item, let rows):
+            try await awaitRepository()
+            try await test(item, rows: rows)
+        case .restore(let request):
+            try await awaitRepository()
+            try await restore(request)
+        }
+    }
+
+    /// A repository that cannot be reached has its own status, because that says nothing about the backup.
+    private func awaitRepository() async throws {
+        try await JobFailure.reporting(BackupCommands.Status.away) { try await repository.awaitLocks(.exclusive) }
+    }
+
+    private func save(_ item: BackupItem) async throws {
+        let estate = context.settings.estate
+        let making = SnapshotMaking(context: context)
+        switch item.kind {
+        case .estate: try await making.run(BackupCommands.saveEstate(estate))
+        case .users: try await making.run(BackupCommands.saveUsers(estate: estate))
+        case .certificates: try await making.run(BackupCommands.saveCertificates(estate: estate))
+        case .registry: try await making.run(context.volumeScripts().saveRegistry(estate: estate))
+        case .postgresBase: try await PostgresBase(in: context).save()
+        default: try await store(of: item).save(item, in: context)
+        }
+    }
+
+    private func test(_ item: BackupItem, rows: Int?) async throws {
+        switch item.kind {
+        case .postgresBase: try await PostgresBase(in: context).test()
+        default: try await store(of: item).test(item, rows: rows, in: context)
+        }
+    }
+
+    private func restore(_ restore: BackupRestore) async throws {
+        switch restore.item.kind {
+        case .certificates: try await context.run(BackupCommands.restoreCertificates(restore))
+        case .registry: try await VolumeRestore(restore: restore, context: context).restoreRegistry()
+        default: try await store(of: restore.item).restore(restore, in: context)
+        }
+    }
+
+    private func store(of item: BackupItem) throws -> any DataStore {
+        guard let store = item.store else { throw JobFailure("\(item) cannot be restored on a host") }
+        return store
+    }
+}
