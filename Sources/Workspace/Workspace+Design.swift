@@ -39,7 +39,7 @@ extension Workspace {
             logins: Logins.configuration(estate.registries, secrets: secrets),
             passwords: passwords(of: estate, secrets),
             files: named,
-            directory: estate.backup == nil ? [:] : await filesToBackUp(with: read.texts, of: checked.stacks, secrets),
+            directory: estate.backup == nil ? [:] : await filesToBackUp(with: read.stored, of: checked.stacks, secrets),
             cloudflare: estate.edge.cloudflare.map { cloudflare($0, secrets) },
             selection: selection
         )
@@ -180,19 +180,19 @@ extension Workspace {
 
 /// Wraps a file source and records the content of every file that is read.
 private final class ReadFiles: Sendable {
-    private let all = Mutex<[String: String]>([:])
+    private let all = Mutex<[String: [UInt8]]>([:])
     private let origin: FileSource
 
     init(from origin: FileSource) { self.origin = origin }
 
-    var texts: [String: String] { all.withLock { $0 } }
+    var stored: [String: String] { all.withLock { $0 }.mapValues(StoredFile.encode) }
 
     var source: FileSource {
         var source = origin
         source.read = { [self] path in
-            let text = try origin.read(path)
-            if let text { all.withLock { $0[path] = text } }
-            return text
+            let content = try origin.read(path)
+            if let content { all.withLock { $0[path] = content } }
+            return content
         }
         return source
     }

@@ -82,7 +82,7 @@ package struct Workspace: Sendable {
 
     package var files: FileSource {
         let guarded = guardedFiles
-        var source = FileSource { try guarded.read(absolute($0)).map(FileText.text) }
+        var source = FileSource { try guarded.read(absolute($0)) }
         source.isDirectory = { GuardedFiles.realPath(absolute($0)).map(FileSystem.isDirectory) ?? false }
         source.isExecutable = { (Inode(HostFile.followed(absolute($0)))?.permissions ?? 0) & 0o100 != 0 }
         source.generate = { estate, files, places in
@@ -110,7 +110,7 @@ package struct Workspace: Sendable {
                 next: "check that the file exists and that you have permission to read it"
             )
         }
-        return String(decoding: bytes, as: UTF8.self)
+        return try TextFile.decode(bytes, named: file)
     }
 
     /// Validates the estate and its stacks, and returns all errors together, including missing secrets.

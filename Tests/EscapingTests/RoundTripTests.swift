@@ -83,7 +83,7 @@ import Testing
         let file = texts.enumerated().map { index, text in
             "QUOTED\(index)=\(Quote.environmentValue(text))\n"
         }
-        let values = FileText.variables(in: file.joined())
+        let values = EnvironmentFile.variables(in: file.joined())
         expect(texts.indices.compactMap { values["QUOTED\($0)"] }, equal: texts)
         let expansion = Interpolation(spend: { _ in true }, lookup: { _ in "expanded" }, report: { _ in })
         expect(texts.map { expansion.expand(Escape.dollars($0)) }, equal: texts)

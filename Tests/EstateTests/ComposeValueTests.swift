@@ -1,4 +1,5 @@
 import Estate
+import FoundationEssentials
 import Testing
 
 @Suite struct `Values on their way to Swarm` {
@@ -8,6 +9,7 @@ import Testing
         _ service: String,
         _ others: String = "",
         files: [String: String] = [:],
+        contents: [String: [UInt8]] = [:],
         environment: [String: String] = [:],
         secrets: [String: Secret] = [:]
     ) -> ComposeResult {
@@ -18,7 +20,7 @@ import Testing
         return ComposeReader.read(
             stack: StackSpec(name: "site", compose: "compose.yaml", environment: values),
             of: estate,
-            files: FileSource(files.merging(["compose.yaml": compose]) { $1 }),
+            files: FileSource(files.merging(["compose.yaml": compose]) { $1 }).below(contents: contents),
             secrets: secrets
         )
     }
@@ -84,16 +86,33 @@ import Testing
         #expect(read("entrypoint: []").faults.count == 1)
     }
 
-    @Test func `binary and text secrets keep their exact bytes`() throws {
-        let bytes: [UInt8] = [0x30, 0x82, 0, 0xff, 0xfe, 0x0d, 0x0a]
-        let files = ["key.p12": FileText.text(of: bytes)]
-        let stack = try #require(
-            read("secrets: [key]", "secrets: { key: { file: ./key.p12 } }", files: files).stack
-        )
-        #expect(stack.attachments.map { FileText.bytes(of: $0.content.reveal()) } == [bytes])
-        #expect(FileText.text(of: Array("häfen\r\n".utf8)) == "häfen\r\n")
-        let marked = Array(FileText.text(of: bytes).utf8)
-        #expect(FileText.bytes(of: FileText.text(of: marked)) == marked)
+    /// The digests are those of earlier versions. With other ones, an upgrade would restart the services.
+    static let exactFiles: [([UInt8], String)] = [
+        ([0x30, 0x82, 0, 0xff, 0xfe, 0x0d, 0x0a], "beef228f5b49"),
+        ([0xef, 0xbb, 0xbf, 0x61, 0x0d, 0x0a], "ea3948106c12"),
+    ]
+
+    @Test(arguments: exactFiles)
+    func `secrets and mounted files keep their exact bytes and their names`(bytes: [UInt8], digest: String) throws {
+        let keys = "secrets: [key], volumes: ['./key:/key:ro']"
+        let reading = read(keys, "secrets: { key: { file: ./key } }", contents: ["key": bytes])
+        let stack = try #require(reading.stack)
+        #expect(stack.attachments.map(\.path) == ["configs/key_\(digest)", "secrets/key"])
+        let names: [String] = lines(reading).filter { $0.contains("site_key_\(digest)") }
+        #expect(names.count == 2)
+        let sent = try JSONEncoder().encode(stack.attachments)
+        for attachment in try JSONDecoder().decode([Stack.Attachment].self, from: sent) {
+            #expect(attachment.content.revealBytes() == bytes)
+        }
+    }
+
+    @Test func `a file that a backup or a secret stores keeps its exact bytes`() {
+        let stored = "\u{0}bytes\u{0}bl\u{e5}"
+        let latin1: [UInt8] = [0x62, 0x6c, 0xe5]
+        #expect(StoredFile.encode(latin1) == stored)
+        #expect(SealedText(secret: "script", Secret(stored)).revealBytes() == latin1)
+        #expect(StoredFile.encode(Array("häfen\r\n".utf8)) == "häfen\r\n")
+        #expect(StoredFile.decode(StoredFile.encode(Array(stored.utf8))) == Array(stored.utf8))
     }
 
     @Test(arguments: [
@@ -117,9 +136,13 @@ import Testing
         #expect(names[0] != names[1])
     }
 
-    @Test func `a text that Windows saved in UTF-16 is read`() {
-        let bytes: [UInt8] = [0xff, 0xfe] + "A=blå\r\n".utf16.flatMap { [UInt8($0 & 0xff), UInt8($0 >> 8)] }
-        #expect(lines(read("env_file: a.env", files: ["a.env": FileText.text(of: bytes)])).contains("A: \"blå\""))
+    static let otherEncodings: [[UInt8]] = [[0xff, 0xfe, 0x41, 0, 0x3d, 0, 0xe5, 0], [0x41, 0x3d, 0xe5]]
+
+    @Test(arguments: otherEncodings)
+    func `a text in UTF-16 or Latin-1 is refused with the cause and the remedy`(bytes: [UInt8]) {
+        let faults = read("env_file: a.env", contents: ["a.env": bytes]).faults
+        #expect(faults.map(\.problem) == ["`a.env` is not UTF-8 text"])
+        #expect(faults.map(\.remedy) == ["save it as UTF-8 instead of UTF-16 or Latin-1"])
     }
 
     @Test func `link names and container names become aliases if a service refers to them`() {

@@ -9,7 +9,7 @@ import Testing
         let result = EstateCheck.check(
             estateText: Golden.text(at: "\(example)/trivet.yaml") ?? "",
             file: "trivet.yaml",
-            files: FileSource { Golden.text(at: "\(example)/\($0)") },
+            files: FileSource { path in Golden.text(at: "\(example)/\(path)").map { Array($0.utf8) } },
             secretNames: nil
         )
         #expect(result.faults == [])

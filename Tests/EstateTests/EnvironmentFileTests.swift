@@ -5,6 +5,7 @@ import Testing
 /// The values are those that Compose's own reader gave for the same bytes.
 @Suite struct `A file of variables` {
     private func read(_ text: String, isRaw: Bool = false) -> (values: [String: String], faults: FaultList) {
+        let text: String = (try? TextFile.decode(Array(text.utf8), named: "app.env")) ?? ""
         let faults = FaultList(file: "app.env")
         var values: [String: String] = [:]
         let read = isRaw ? EnvironmentFile.readRaw : EnvironmentFile.read

@@ -35,8 +35,9 @@ import Testing
         #expect(reading.faults.allSatisfy { !$0.problem.isEmpty && !$0.remedy.isEmpty })
     }
 
-    @Test func `a byte order mark and Windows line ends are harmless`() {
-        let reading = EstateReader.read("\u{feff}estate: x\r\nhosts:\r\n  box: local\r\n", file: "trivet.yaml")
+    @Test func `a byte order mark and Windows line ends are harmless`() throws {
+        let bytes = Array("\u{feff}estate: x\r\nhosts:\r\n  box: local\r\n".utf8)
+        let reading = EstateReader.read(try TextFile.decode(bytes, named: "trivet.yaml"), file: "trivet.yaml")
         #expect(reading.faults == [])
     }
 

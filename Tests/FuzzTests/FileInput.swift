@@ -42,8 +42,8 @@ private func readEstate(_ files: [String: String]) {
 
 /// Parses an env file, and checks that each value is unchanged after it is quoted and parsed again.
 private func readVariables(_ text: String) {
-    for value in FileText.variables(in: text).values where value.utf8.count < 10_000 {
-        precondition(FileText.variables(in: "A=\(Quote.environmentValue(value))")["A"] == value)
+    for value in EnvironmentFile.variables(in: text).values where value.utf8.count < 10_000 {
+        precondition(EnvironmentFile.variables(in: "A=\(Quote.environmentValue(value))")["A"] == value)
     }
 }
 
@@ -74,7 +74,9 @@ private func adopt(_ files: [String: String], raw: String) {
         source: FileSource([:]),
         secrets: [:]
     )
-    precondition(adoption.files.keys.allSatisfy { Paths.isWithin($0, "stacks") && Paths.components(of: $0).count == 3 })
+    precondition(
+        adoption.contents.keys.allSatisfy { Paths.isWithin($0, "stacks") && Paths.components(of: $0).count == 3 }
+    )
     precondition(EstateReader.read(adoption.estateText, file: "").faults.isEmpty)
     precondition(!adoption.report.containsByte(of: "\u{1b}"))
 }

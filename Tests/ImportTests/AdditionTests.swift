@@ -208,7 +208,8 @@ import Testing
         ["\n", "\r\n"]
     )
     func `leaves the rest of the estate file as it stands`(stacks: String, end: String) throws {
-        let before = ("\u{feff}" + threeHosts + stacks).replacing("\n", with: end)
+        let saved = ("\u{feff}" + threeHosts + stacks).replacing("\n", with: end)
+        let before = try TextFile.decode(Array(saved.utf8), named: "trivet.yaml")
         let spec = StackSpec(
             name: "new",
             compose: "b c",

@@ -5,6 +5,10 @@ import Testing
 
 @testable import Import
 
+extension Adoption {
+    var files: [String: String] { contents.mapValues { String(decoding: $0, as: UTF8.self) } }
+}
+
 struct AdoptionTests {
     static let text = "estate: tern\nhosts: { box: local }\n"
     static let compose = """

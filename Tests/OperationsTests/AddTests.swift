@@ -73,7 +73,7 @@ import Workspace
         )
         var added = try AddedStack(addition, from: source, into: workspace, secrets: [:])
         try await added.reportKeysInDirectories()
-        #expect(added.layout.files["stacks/site/key"] == "${trivet:TRIVET_SECRET_1}\n")
+        #expect(added.layout.files["stacks/site/key"] == Array("${trivet:TRIVET_SECRET_1}\n".utf8))
         #expect(added.secrets["site-secret-1"]?.reveal() == key)
         #expect(added.remarks.last?.hasSuffix(root["old/tls/a.pem"]) == true)
     }

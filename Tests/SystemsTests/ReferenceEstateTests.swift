@@ -16,7 +16,7 @@ import Testing
     private let estate: Estate
 
     init() throws {
-        var source = FileSource { HostFile.text(Self.path($0)) }
+        var source = FileSource { HostFile.read(Self.path($0)) }
         source.isDirectory = { FileSystem.isDirectory(Self.path($0)) }
         source.list = { try FileSystem.names(in: Self.path($0)) }
         source.generate = { estate, files, places in

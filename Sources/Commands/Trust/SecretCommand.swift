@@ -46,32 +46,33 @@ struct SecretCommand: AsyncParsableCommand {
         }
 
         private func value() throws -> Secret {
-            var text: String
+            var bytes: [UInt8] = []
             if let from {
-                let file = FileSource { HostFile.read($0).map(FileText.text) }
-                guard let content = try? file.text(from) else {
-                    let next = "use a text file, or list a binary file under `secrets:` in the Compose file"
-                    throw Failure(.invalid, "\(from) cannot be read as text", next: next)
+                guard let content = HostFile.read(from) else {
+                    throw Failure(.invalid, "\(from) cannot be read", next: "check its path and its permissions")
                 }
-                text = content
+                bytes = content
             } else if Terminal.isInteractive {
                 guard let typed = unsafe getpass("\(name): ") else { throw Failure(.declined, "nothing was changed") }
-                text = unsafe String(cString: typed)
+                let text = unsafe String(cString: typed)
+                bytes = Array(text.utf8)
             } else {
-                text = ""
-                while let line = readLine(strippingNewline: false) { text += line }
+                while let piece = try StandardStreams.read() { bytes += piece }
             }
-            let value = Self.value(in: text)
+            let value = try Self.value(in: bytes, from: from ?? "the input")
             guard !value.isEmpty else {
                 throw Failure(.invalid, "an empty value was given", next: "echo VALUE | trivet secret set \(name)")
             }
             return Secret(value)
         }
 
-        /// Strips a leading byte order mark and one trailing line break.
-        static func value(in text: String) -> String {
+        /// Decodes the input, and strips one trailing line break.
+        static func value(in bytes: [UInt8], from source: String) throws -> String {
+            guard let text = try? TextFile.decode(bytes, named: source) else {
+                let next = "save it as UTF-8, or list a binary file under `secrets:` in the Compose file"
+                throw Failure(.invalid, "\(source) is not UTF-8 text", next: next)
+            }
             var scalars = text.unicodeScalars[...]
-            if scalars.first == "\u{feff}" { scalars = scalars.dropFirst() }
             if scalars.last == "\n" { scalars = scalars.dropLast() }
             if scalars.endIndex != text.endIndex, scalars.last == "\r" { scalars = scalars.dropLast() }
             return String(scalars)

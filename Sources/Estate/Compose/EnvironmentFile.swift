@@ -37,7 +37,6 @@ package struct EnvironmentFile {
         self.variables = variables
         self.faults = faults
         rest = text.replacingBytes("\r\n", with: "\n").unicodeScalars[...]
-        if rest.first == "\u{feff}" { rest = rest.dropFirst() }
     }
 
     private mutating func read() {
@@ -169,7 +168,7 @@ extension EnvironmentFile {
             omittingEmptySubsequences: false
         )
         for (number, line) in lines.enumerated() {
-            let line = line.drop { $0.properties.isWhitespace || $0 == "\u{feff}" }
+            let line = line.drop { $0.properties.isWhitespace }
             guard let first = line.first, first != "#" else { continue }
             let name = line.prefix { $0 != "=" }
             let position = Position(line: number + 1, column: 1)
@@ -271,16 +270,14 @@ extension EnvironmentFile {
     }
 }
 
-extension FileText {
+extension EnvironmentFile {
     /// Returns the variables of an env file, ignoring syntax errors.
     package static func variables(in text: String) -> [String: String] {
         var values: [String: String] = [:]
         EnvironmentFile.read(text, into: &values, faults: FaultList(file: "")) { _ in nil }
         return values
     }
-}
 
-extension EnvironmentFile {
     /// Describes the invisible characters of an env file that `trivet check` will not see, such as an example.
     package static func invisibleCharacters(in text: String) -> [String] {
         let found = FaultList(file: "").findInvisibleCharacters(in: text, isYAML: false)

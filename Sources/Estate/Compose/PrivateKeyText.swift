@@ -7,7 +7,7 @@ package enum PrivateKeyText {
 
     /// Returns the part of a file from the start of its first private key to the end of its last one.
     package static func find(in text: String) -> String? {
-        guard !FileText.isBinary(text), text.containsBytes(marker) else { return nil }
+        guard text.containsBytes(marker) else { return nil }
         let lines = text.splitBytes(at: "\n", keepingEmpty: true)
         let first = lines.firstIndex { $0.hasBytePrefix("-----BEGIN ") && $0.containsBytes(marker) }
         let last = lines.lastIndex { $0.hasBytePrefix("-----END ") && $0.containsBytes(marker) }

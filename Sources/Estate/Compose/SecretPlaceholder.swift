@@ -8,7 +8,7 @@ package enum SecretPlaceholder {
     package static func text(for variable: String) -> String { start + variable + "}" }
 
     static func fill(_ text: String, with value: (_ variable: String) throws -> String) rethrows -> String {
-        guard !FileText.isBinary(text), text.containsBytes(start) else { return text }
+        guard text.containsBytes(start) else { return text }
         let pieces = text.splitBytes(at: start, keepingEmpty: true)
         return try pieces.dropFirst().reduce(into: pieces[0]) { filled, piece in
             let name = piece.bytes(before: "}")

@@ -58,12 +58,20 @@ package final class SecretTable {
         return SealedText(parts: parts)
     }
 
+    func seal(file content: [UInt8]) -> SealedText {
+        guard let text = String(validating: content, as: UTF8.self) else {
+            return SealedText(parts: [.binary(content)])
+        }
+        return seal(text)
+    }
+
     /// Applies `change` separately to each secret value in the string and to the plain text between them.
     func changing(_ text: String, _ change: (String) -> String) -> String {
         seal(text).parts.map { part in
             switch part {
             case .text(let text): change(text)
             case .secret(let name, let value): mark(name, Secret(change(value.reveal())))
+            case .binary: ""
             }
         }.joined()
     }

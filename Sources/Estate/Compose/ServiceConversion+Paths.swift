@@ -24,7 +24,7 @@ extension ServiceConversion {
             return nil
         }
         guard isDirectory || !Self.looksLikeFile(path) && !stack.files.hasFile(path) else {
-            if let content = stack.content(of: source, namedBy: cursor, isText: false) {
+            if let content = stack.bytes(of: source, namedBy: cursor) {
                 addConfig(content, named: source, at: target, isReadOnly: isReadOnly, cursor)
             }
             return nil
@@ -73,10 +73,10 @@ extension ServiceConversion {
     }
 
     /// Reports a mounted file that the service is evidently meant to write, and returns whether it is one.
-    private func refuseWritable(_ content: String, named source: String, _ cursor: Cursor) -> Bool {
+    private func refuseWritable(_ content: [UInt8], named source: String, _ cursor: Cursor) -> Bool {
         let options: [String] = cursor.node.text?.splitBytes(at: ":").last?.splitBytes(at: ",") ?? []
         let reason: String
-        if DatabaseFiles.hasSignature(FileText.bytes(of: content).prefix(32)) {
+        if DatabaseFiles.hasSignature(content.prefix(32)) {
             reason = "is a database"
         } else if content.isEmpty, Self.dataEndings.contains(Self.ending(of: source)) {
             reason = "is empty, for the service to fill"
@@ -92,12 +92,12 @@ extension ServiceConversion {
         return true
     }
 
-    func addConfig(_ content: String, named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
+    func addConfig(_ content: [UInt8], named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
         guard isReadOnly || !refuseWritable(content, named: source, cursor) else { return }
         // Replace an empty file's content with a newline, because Swarm rejects empty configs.
-        let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
-        let sealed = stack.secrets.seal(content)
-        let bytes = FileText.bytes(of: sealed.reveal())
+        let content: [UInt8] = content.isEmpty && Self.looksLikeFile(source) ? Array("\n".utf8) : content
+        let sealed = stack.secrets.seal(file: content)
+        let bytes = sealed.revealBytes()
         guard stack.faults.spend(bytes.count, of: .attachedBytes, at: cursor.position) else { return }
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
@@ -105,12 +105,13 @@ extension ServiceConversion {
                 "mount its directory instead, which becomes a volume"
             )
         }
-        let key =
-            "\(stack.name(of: stack.resolvePath(source, at: cursor)))_\(stack.secrets.digest(of: content, length: 12))"
+        let digest = stack.secrets.digest(of: StoredFile.encode(content), length: 12)
+        let key = "\(stack.name(of: stack.resolvePath(source, at: cursor)))_\(digest)"
         let isProgram = isExecutable(bytes, named: source, cursor)
         stack.warnOfPlainKey(in: content, named: source, cursor)
         let fitsSecret = bytes.count < StackConversion.AttachmentKind.secret.limit
-        if !Self.startsLikeProgram(bytes), fitsSecret, PrivateKeyText.find(in: sealed.reveal()) != nil {
+        let text: String = String(validating: bytes, as: UTF8.self) ?? ""
+        if !Self.startsLikeProgram(bytes), fitsSecret, PrivateKeyText.find(in: text) != nil {
             if parts.secrets[key] == nil { parts.secrets[key] = stack.attach(sealed, as: key, kind: .secret) }
             return mountPrivateKey(key, named: source, at: target, cursor)
         }

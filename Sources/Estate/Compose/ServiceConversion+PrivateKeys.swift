@@ -34,9 +34,9 @@ extension ServiceConversion {
 
 extension StackConversion {
     /// Warns about a private key that is stored in the estate's directory, which is meant for version control.
-    func warnOfPlainKey(in content: String, named source: String, _ cursor: Cursor) {
-        guard Paths.staysInside(resolvePath(source, at: cursor)), let key = PrivateKeyText.find(in: content),
-            !secrets.seal(key).hasSecrets
+    func warnOfPlainKey(in content: [UInt8], named source: String, _ cursor: Cursor) {
+        guard Paths.staysInside(resolvePath(source, at: cursor)), let text = String(validating: content, as: UTF8.self),
+            let key = PrivateKeyText.find(in: text), !secrets.seal(key).hasSecrets
         else { return }
         cursor.warn(
             "`\(source)` holds a private key in plain text; store it with `trivet secret set`, as in docs/guides/secrets.md#mount-a-private-key"

@@ -134,7 +134,7 @@ extension ServiceConversion {
     {
         if type == "bind" {
             if let content = cursor.mappingValue("content")?.text("the file's content") {
-                addConfig(content, named: source ?? target, at: target, isReadOnly: true, cursor)
+                addConfig(Array(content.utf8), named: source ?? target, at: target, isReadOnly: true, cursor)
                 return nil
             }
             if let source, !Paths.isAbsolute(source), !source.hasBytePrefix("~") {

@@ -18,21 +18,21 @@ extension StackConversion {
         }
         guard !owners.isEmpty else { return [] }
         var found: Set<String> = []
-        func search(_ text: String, readers: Set<String>) {
-            for word in Self.possibleHosts(in: text) {
+        func search(_ content: [UInt8], readers: Set<String>) {
+            for word in Self.possibleHosts(in: content) {
                 if let owner = owners[word], readers.contains(where: { $0 != owner }) { found.insert(word) }
             }
         }
-        for file in attachments { search(file.content.reveal(), readers: fileReaders[file.path] ?? []) }
+        for file in attachments { search(file.content.revealBytes(), readers: fileReaders[file.path] ?? []) }
         for path in directoryReaders.keys.sorted() {
-            for text in files.settingsFiles(in: path) { search(text, readers: directoryReaders[path] ?? []) }
+            for file in files.settingsFiles(in: path) { search(file, readers: directoryReaders[path] ?? []) }
         }
         return found
     }
 
     /// Returns the words of a file in any format, except the components of paths.
-    private static func possibleHosts(in text: String) -> [String] {
-        guard !FileText.isBinary(text) else { return [] }
+    private static func possibleHosts(in content: [UInt8]) -> [String] {
+        guard let text = String(validating: content, as: UTF8.self) else { return [] }
         return Set(text.splitBytes(atAnyOf: " \t\r\n,;:=@|()[]{}<>?\"'`$\\")).map { word in
             word.trimmingBytePrefix("-").trimmingBytePrefix("//").bytes(before: "/")
         }

@@ -60,17 +60,15 @@ extension StackConversion {
         return declarations(cursor, of: kind.rawValue, known: known) { name, mapping in
             if let external = external(name, mapping) { return external }
             guard let content = content(of: mapping, kind: kind) else { return .mapping([]) }
-            guard faults.spend(FileText.bytes(of: content).count, of: .attachedBytes, at: mapping.position) else {
-                return .mapping([])
-            }
+            guard faults.spend(content.count, of: .attachedBytes, at: mapping.position) else { return .mapping([]) }
             checkSize(of: content, mapping, name, kind)
             if let source = mapping["file"] { warnOfPlainKey(in: content, named: source.node.text ?? "", source) }
             let file = "\(kind.folder)/\(name)"
-            attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))
+            attachments.append(Stack.Attachment(path: file, content: secrets.seal(file: content)))
             // Swarm configs and secrets are immutable, so the name includes a digest of the content.
             let base = mapping["name"]?.text("a name") ?? "\(spec.name)_\(name)"
             let driver = mapping["template_driver"]?.value(.text)
-            let whole = (driver?.text.map { "\($0)\n" } ?? "") + content
+            let whole = (driver?.text.map { "\($0)\n" } ?? "") + StoredFile.encode(content)
             var attachment = YAMLValue.mapping([])
             attachment["name"] = .text("\(base.prefix(50))_\(secrets.digest(of: whole, length: 12))")
             attachment["file"] = .text("./\(file)")
@@ -83,8 +81,8 @@ extension StackConversion {
     private static let sources = ["file", "environment", "content"]
 
     /// Reports a config or secret that Swarm would reject because it is empty or too large.
-    private func checkSize(of content: String, _ mapping: MappingCursor, _ name: String, _ kind: AttachmentKind) {
-        let size = FileText.bytes(of: secrets.seal(content).reveal()).count
+    private func checkSize(of content: [UInt8], _ mapping: MappingCursor, _ name: String, _ kind: AttachmentKind) {
+        let size = secrets.seal(file: content).revealBytes().count
         guard size == 0 || size >= kind.limit, let source = Self.sources.lazy.compactMap({ mapping[$0] }).first else {
             return
         }
@@ -98,7 +96,7 @@ extension StackConversion {
         }
     }
 
-    private func content(of mapping: MappingCursor, kind: AttachmentKind) -> String? {
+    private func content(of mapping: MappingCursor, kind: AttachmentKind) -> [UInt8]? {
         let sources = Self.sources.filter { mapping[$0] != nil }
         guard sources.count == 1 else {
             mapping.faults.add(
@@ -112,11 +110,11 @@ extension StackConversion {
             return nil
         }
         if let file = mapping["file"] {
-            return file.text("a path such as `./site.conf`").flatMap { content(of: $0, namedBy: file, isText: false) }
+            return file.text("a path such as `./site.conf`").flatMap { bytes(of: $0, namedBy: file) }
         }
-        if let text = mapping["content"] { return text.text("the content as a string") }
+        if let text = mapping["content"] { return text.text("the content as a string").map { Array($0.utf8) } }
         guard let source = mapping["environment"], let name = source.text("the name of a variable") else { return nil }
-        if let value = copy(of: name, at: source) { return value }
+        if let value = copy(of: name, at: source) { return Array(value.utf8) }
         source.fault(
             "the variable `\(name)` is not set",
             "set `env: { \(name): !secret … }` for `\(spec.name)` in the estate file"

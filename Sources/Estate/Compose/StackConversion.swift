@@ -120,14 +120,25 @@ package final class StackConversion {
         Paths.join(projects[cursor.position.file ?? ""]?.directory ?? Paths.directory(of: spec.compose), path)
     }
 
-    /// Reads a file that the Compose file refers to. If a required file is missing, records an error at the reference.
-    func content(of path: String, namedBy cursor: Cursor, isText: Bool = true, isRequired: Bool = true) -> String? {
+    /// Reads a text file that the Compose file refers to. If a required file is missing, records an error at the
+    /// reference.
+    func content(of path: String, namedBy cursor: Cursor, isRequired: Bool = true) -> String? {
+        loadFile(path, namedBy: cursor, isRequired: isRequired, with: files.text)
+    }
+
+    /// Reads a file that becomes a config or secret. If it is missing, records an error at the reference.
+    func bytes(of path: String, namedBy cursor: Cursor) -> [UInt8]? {
+        loadFile(path, namedBy: cursor, isRequired: true, with: files.read)
+    }
+
+    private func loadFile<Content>(
+        _ path: String,
+        namedBy cursor: Cursor,
+        isRequired: Bool,
+        with reader: (String) throws(FileRefusal) -> Content?
+    ) -> Content? {
         do {
-            if let text = try isText
-                ? files.text(resolvePath(path, at: cursor)) : files.read(resolvePath(path, at: cursor))
-            {
-                return text
-            }
+            if let found = try reader(resolvePath(path, at: cursor)) { return found }
             guard isRequired else { return nil }
             let isAbsolute = Paths.isAbsolute(path)
             let missing = Fault.MissingFile(path: resolvePath(path, at: cursor), mayBeOnHosts: isAbsolute)

@@ -23,16 +23,18 @@ package final class StackFiles {
         self.faults = faults
     }
 
-    /// Reads a file and expands its placeholders, or returns nil if it does not exist. The caller must count the
-    /// content towards the size limits.
-    func read(_ path: String) throws(FileRefusal) -> String? {
+    /// Reads a file and expands its placeholders if it is text, or returns nil if it does not exist. The caller must
+    /// count the content towards the size limits.
+    func read(_ path: String) throws(FileRefusal) -> [UInt8]? {
         guard count(path) else { return nil }
         do {
             // Treat a directory as a missing file, because `.env` is sometimes a link to a Python virtual environment.
             if source.realPath(path) != nil, source.isDirectory(path) { return nil }
             try admit(path)
-            return try source.read(path).map { text in try SecretPlaceholder.fill(text) { try value(of: $0, in: path) }
-            }
+            guard let content = try source.read(path) else { return nil }
+            guard let text = String(validating: content, as: UTF8.self) else { return content }
+            let filled = try SecretPlaceholder.fill(text) { try value(of: $0, in: path) }
+            return Array(filled.utf8)
         } catch {
             throw FileRefusal(error, reading: path)
         }
@@ -41,9 +43,9 @@ package final class StackFiles {
     /// Reads a Compose or env file as text. Every read counts towards the size limit, because the file is parsed each
     /// time.
     func text(_ path: String) throws(FileRefusal) -> String? {
-        guard let content = charge(try read(path), of: path) else { return nil }
+        guard let content = try read(path), charge(content.count, of: path) else { return nil }
         parsed.insert(path)
-        do { return try FileSource.decoded(content) } catch { throw FileRefusal(error, reading: path) }
+        return try TextFile.decode(content, named: path)
     }
 
     /// Whether a file exists. Also returns true if access is denied, so that the caller tries to read it and gets the
@@ -92,7 +94,7 @@ package final class StackFiles {
     }
 
     /// The certificate of the estate's authority. It is public, so every stack may read it.
-    var authority: String? { try? source.read("authority.pem") }
+    var authority: [UInt8]? { try? source.read("authority.pem") }
 
     func lastImage(of service: String) -> String? { source.lastImage("\(spec.name)_\(service)") }
 
@@ -103,10 +105,10 @@ package final class StackFiles {
 
     /// Reads the configuration files among the first 200 entries below a directory that ``isDirectory(_:)`` has
     /// admitted. It skips unreadable files and links that lead out of the directory.
-    func settingsFiles(in directory: String) -> [String] {
+    func settingsFiles(in directory: String) -> [[UInt8]] {
         let root = source.realPath(directory) ?? ""
         var paths = [directory]
-        var texts: [String] = []
+        var contents: [[UInt8]] = []
         for index in 0..<200 where index < paths.count && searchableBytes > 0 {
             let path = paths[index]
             if let real = source.realPath(path), !Paths.isWithin(real, root) { continue }
@@ -114,12 +116,12 @@ package final class StackFiles {
             if source.isDirectory(path) {
                 let names: [String] = (try? source.list(path)) ?? []
                 paths += names.sorted().prefix(200).map { Paths.join(path, $0) }
-            } else if Self.settingsEndings.contains(ending), let text = try? source.read(path) {
-                searchableBytes -= text.utf8.count
-                texts.append(text)
+            } else if Self.settingsEndings.contains(ending), let content = try? source.read(path) {
+                searchableBytes -= content.count
+                contents.append(content)
             }
         }
-        return texts
+        return contents
     }
 
     private func value(of variable: String, in path: String) throws -> String {
@@ -129,7 +131,7 @@ package final class StackFiles {
                 "set `env: { \(variable): !secret … }` for `\(spec.name)` in the estate file"
             )
         }
-        return charge(value, of: path) ?? ""
+        return charge(value.utf8.count, of: path) ? value : ""
     }
 
     private func count(_ path: String) -> Bool {
@@ -137,10 +139,10 @@ package final class StackFiles {
             && faults.spend(named.insert(path).inserted ? 1 : 0, of: .paths, at: nil)
     }
 
-    private func charge(_ content: String?, of path: String) -> String? {
+    private func charge(_ size: Int, of path: String) -> Bool {
         var start = Position(line: 1, column: 1)
         start.file = path
-        return faults.spend(content?.utf8.count ?? 0, of: .bytes, at: start) ? content : nil
+        return faults.spend(size, of: .bytes, at: start)
     }
 
     private lazy var composeFiles = [spec.compose] + (spec.overrides ?? [])

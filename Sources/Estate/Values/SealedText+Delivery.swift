@@ -1,3 +1,5 @@
+import FoundationEssentials
+
 /// Ensures that secret values are encoded only when they are sent to a host. Every other encoder throws on a secret.
 extension CodingUserInfoKey {
     /// Allows an encoder to write secret values. Only the encoder for host connections sets it.
@@ -5,7 +7,7 @@ extension CodingUserInfoKey {
 }
 
 extension SealedText: Codable {
-    private enum Key: String, CodingKey { case text, secret, value }
+    private enum Key: String, CodingKey { case text, binary, secret, value }
 
     package init(from decoder: any Decoder) throws {
         var list = try decoder.unkeyedContainer()
@@ -14,6 +16,8 @@ extension SealedText: Codable {
             let part = try list.nestedContainer(keyedBy: Key.self)
             if let text = try part.decodeIfPresent(String.self, forKey: .text) {
                 parts.append(.text(text))
+            } else if let data = try part.decodeIfPresent(Data.self, forKey: .binary) {
+                parts.append(.binary(Array(data)))
             } else {
                 let value = try part.decode(String.self, forKey: .value)
                 parts.append(.secret(name: try part.decode(String.self, forKey: .secret), Secret(value)))
@@ -37,6 +41,8 @@ extension SealedText: Codable {
             switch part {
             case .text(let text):
                 try container.encode(text, forKey: .text)
+            case .binary(let bytes):
+                try container.encode(Data(bytes), forKey: .binary)
             case .secret(let name, let secret):
                 try container.encode(name, forKey: .secret)
                 try container.encode(secret.reveal(), forKey: .value)

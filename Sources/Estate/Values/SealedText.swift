@@ -5,6 +5,8 @@ package struct SealedText: Sendable, Equatable {
     package enum Part: Sendable, Equatable {
         case text(String)
         case secret(name: String, Secret)
+        /// The content of a mounted file that is not UTF-8. Only ``SealedText/revealBytes()`` returns it unchanged.
+        case binary([UInt8])
     }
     package private(set) var parts: [Part]
 
@@ -22,6 +24,7 @@ package struct SealedText: Sendable, Equatable {
             switch part {
             case .text(let text): text
             case .secret(let name, _): "[secret \(name)]"
+            case .binary(let bytes): String(decoding: bytes, as: UTF8.self)
             }
         }.joined()
     }
@@ -42,8 +45,20 @@ package struct SealedText: Sendable, Equatable {
             switch part {
             case .text(let text): text
             case .secret(_, let secret): secret.reveal()
+            case .binary(let bytes): String(decoding: bytes, as: UTF8.self)
             }
         }.joined()
+    }
+
+    /// Returns the exact content of a mounted file, including its secret values.
+    package func revealBytes() -> [UInt8] {
+        parts.flatMap { part -> [UInt8] in
+            switch part {
+            case .text(let text): Array(text.utf8)
+            case .secret(_, let secret): StoredFile.decode(secret.reveal())
+            case .binary(let bytes): bytes
+            }
+        }
     }
 }
 

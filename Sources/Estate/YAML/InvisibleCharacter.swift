@@ -31,7 +31,6 @@ struct InvisibleCharacter {
     static func find(in text: String, file: String, isYAML: Bool) -> [InvisibleCharacter] {
         guard text.utf8.contains(where: { $0 >= 0x80 || $0 == 0x0d }) else { return [] }
         var rest = text.unicodeScalars[...]
-        if rest.first == "\u{feff}" { rest = rest.dropFirst() }
         var found: [InvisibleCharacter] = []
         var position = Position(line: 1, column: 0)
         position.file = file

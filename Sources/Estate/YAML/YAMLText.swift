@@ -50,8 +50,8 @@ struct YAMLText {
 
     private init(_ text: String, faults: FaultList) {
         self.faults = faults
-        self.text = text.unicodeScalars.first == "\u{feff}" ? String(text.unicodeScalars.dropFirst()) : text
-        events = YAMLEvents(self.text)
+        self.text = text
+        events = YAMLEvents(text)
     }
 
     /// Parses the file's only document. Returns nil after recording an error.

@@ -59,11 +59,7 @@ extension Stack: HostResource {
         try HostFile.setOwnership("/run/trivet", mode: "0755", owner: "root", group: "root")
         try HostFile.setOwnership(directory, mode: "0700", owner: "root", group: "root")
         for attachment in attachments {
-            try HostFile.write(
-                "\(directory)/\(attachment.path)",
-                FileText.bytes(of: attachment.content.reveal()),
-                mode: "0600"
-            )
+            try HostFile.write("\(directory)/\(attachment.path)", attachment.content.revealBytes(), mode: "0600")
         }
         let version = try await Self.commandVersion()
         let there = try await deployed()

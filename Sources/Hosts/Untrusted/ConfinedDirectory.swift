@@ -1,5 +1,4 @@
 import Escaping
-import Estate
 import Glibc
 import Planning
 
@@ -10,11 +9,13 @@ package struct ConfinedDirectory: Sendable {
 
     package init(_ root: String) { self.root = root }
 
+    package func write(_ text: String, to path: String) throws { try write(bytes: Array(text.utf8), to: path) }
+
     /// Replaces a file or a link at the path. A file that is replaced keeps its mode.
-    package func write(_ text: String, to path: String, mode: String = "0644") throws {
+    package func write(bytes: [UInt8], to path: String, mode: String = "0644") throws {
         let place = try absolute(path)
         let kept = Self.kind(of: place) == S_IFREG ? FileStatus(place)?.mode : nil
-        try HostFile.write(place, FileText.bytes(of: text), mode: kept ?? mode, owner: nil, group: nil)
+        try HostFile.write(place, bytes, mode: kept ?? mode, owner: nil, group: nil)
     }
 
     /// Renames a file or directory to the path. A directory that is there already keeps its other entries.

@@ -70,8 +70,9 @@ package struct KnownSecrets {
     package var distinctiveTexts: [String] { spellings.joined().filter(\.isDistinctive).map(\.written) }
 
     /// Finds all occurrences of secrets, in order. If two overlap, the earlier or longer one wins.
-    package func matches(in text: String) -> [Match] {
-        let bytes = FileText.bytes(of: text)
+    package func matches(in text: String) -> [Match] { matches(inBytes: Array(text.utf8)) }
+
+    package func matches(inBytes bytes: [UInt8]) -> [Match] {
         var found: [Match] = []
         var offset = 0
         while offset + 1 < bytes.count {
@@ -94,10 +95,10 @@ package struct KnownSecrets {
     }
 
     package func replacingMatches(in text: String, with replacement: (Match) -> String) -> String {
-        let bytes = FileText.bytes(of: text)
+        let bytes = Array(text.utf8)
         var output: [UInt8] = []
         var start = 0
-        for match in matches(in: text) {
+        for match in matches(inBytes: bytes) {
             output += bytes[start..<match.range.lowerBound] + replacement(match).utf8
             start = match.range.upperBound
         }

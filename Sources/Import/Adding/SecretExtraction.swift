@@ -21,12 +21,11 @@ package struct SecretExtraction {
         return name
     }
 
-    /// Returns a file's content with each secret replaced by a placeholder. Binary files are returned unchanged.
+    /// Returns a file's content with each secret replaced by a placeholder.
     ///
     /// - Parameter isParsed: whether it is a Compose or env file, in which case secrets are stored unescaped.
     package mutating func extract(_ known: KnownSecrets, from text: String, isParsed: Bool) -> String {
-        guard !FileText.isBinary(text) else { return text }
-        return known.replacingMatches(in: text) { match in
+        known.replacingMatches(in: text) { match in
             SecretPlaceholder.text(for: variable(holding: isParsed ? match.spelling.inCompose : match.spelling.written))
         }
     }

@@ -71,7 +71,7 @@ extension StackAddition {
         let compose = composeTexts
         for path in parsedFiles where written[path] == nil {
             guard let text = try? source.text(path), !compose.contains(text) else { continue }
-            values.formUnion(FileText.variables(in: text).values)
+            values.formUnion(EnvironmentFile.variables(in: text).values)
         }
         values.subtract(exampleValues)
         return candidates.filter { values.contains($0.value) && !$0.looksPublished }.map(\.value)

@@ -90,7 +90,7 @@ extension StackAddition {
 
     /// Returns the variables that are not secrets, from the stack's `env`, from `.env` and from defaults.
     private func plainVariables() -> [Credential] {
-        var values = FileText.variables(in: projectEnvironmentText)
+        var values = EnvironmentFile.variables(in: projectEnvironmentText)
         for entry in spec.environment {
             values[entry.name] = VariableMark.text(for: entry.name)
             if case .text(let text) = entry.value { values[entry.name] = text }
@@ -106,10 +106,14 @@ extension StackAddition {
         let directories: [String: String] = converted.services.first?.parts.directories ?? [:]
         var texts: [String: String] = [:]
         for path in converted.conversion.files.named.subtracting(parsedFiles).subtracting(directories.values) {
-            let content: String? = written[path] ?? (try? source.read(path))
-            if let content, !FileText.isBinary(content) { texts[path] = content }
+            texts[path] = written[path] ?? mountedText(at: path)
         }
         return texts
+    }
+
+    /// Returns a file as a container will see it, with any byte order mark, or nil if it is missing or binary.
+    private func mountedText(at path: String) -> String? {
+        (try? source.read(path)).flatMap { String(validating: $0, as: UTF8.self) }
     }
 
     /// Returns the content of files such as `db_password.txt`.
@@ -176,7 +180,7 @@ extension StackAddition {
         guard answers.choices.origin != .estate, isBesideCompose(path) else { return false }
         guard isInCheckout, answers.choices.keepsPasswords != false else { return true }
         // A rewritten copy would hide later edits in the checkout, which matters unless the file is only a password.
-        return Self.singleValue(of: path, (try? source.read(path)) ?? "") != nil
+        return Self.singleValue(of: path, mountedText(at: path) ?? "") != nil
     }
 
     private func rewritePasswords(in files: [String: String]) {

@@ -39,6 +39,7 @@ extension StackAddition {
         for part in service.stack.secrets.seal(text).parts {
             switch part {
             case .text(let plain): marked += plain
+            case .binary: break
             case .secret(let name, _):
                 let held = EnvironmentValue.Value.secret(SecretReference(name))
                 marked += VariableMark.text(for: spec.environment.first(where: { $0.value == held })?.name ?? "")

@@ -23,7 +23,7 @@ extension StackAddition {
             if lines.containsBytes("${trivet:") || composeMentions("env_file") { written[project] = lines }
         }
         for path in convert().conversion.missingEnvironmentFiles where isBesideCompose(path) {
-            let own: [String] = [".example", ".sample", ".template", ".dist"].compactMap { try? source.text(path + $0) }
+            let own: [String] = [".example", ".sample", ".template", ".dist"].compactMap { optionalText(at: path + $0) }
             guard let text = own.first ?? example else {
                 written[path] = answers.values.keys.sorted().map { "\($0)=${\($0)}\n" }.joined()
                 decisions.append(

@@ -168,9 +168,11 @@ package final class StackAddition {
         faults.append(Fault(file: spec.compose, problem: problem, remedy: remedy))
     }
 
-    /// Reads an optional file next to the Compose file. Records an error if access to it is denied.
-    func catalogueFile(_ name: String) -> String? {
-        do { return try source.text(resolvePath(name)) } catch {
+    /// Reads an optional file next to the Compose file. Records an error if it cannot be read as text.
+    func catalogueFile(_ name: String) -> String? { optionalText(at: resolvePath(name)) }
+
+    func optionalText(at path: String) -> String? {
+        do { return try source.text(path) } catch {
             if let refusal = error as? FileRefusal { fault(refusal.problem, refusal.remedy) }
             return nil
         }

@@ -13,10 +13,7 @@ struct TOML {
 
     /// Returns the tables in file order, or nil if the text cannot be parsed.
     static func tables(in text: String, faults: FaultList) -> [Table]? {
-        var reader = TOML(
-            rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" },
-            faults: faults
-        )
+        var reader = TOML(rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars[...], faults: faults)
         var tables: [Table] = [Table(name: "", values: .mapping([]))]
         while reader.skipBlanks() {
             let keys = tables[tables.count - 1].values.entries.count

@@ -6,7 +6,8 @@ import FoundationEssentials
 /// Applications that cannot be migrated appear only in the report.
 package struct Adoption: Sendable {
     package private(set) var estateText: String
-    package private(set) var files: [String: String] = [:]
+    /// The files to write, by their paths in the estate.
+    package private(set) var contents: [String: [UInt8]] = [:]
     package private(set) var secrets: [String: Secret] = [:]
     package private(set) var entries: [Entry] = []
     private(set) var rest: [String] = []
@@ -98,7 +99,7 @@ package struct Adoption: Sendable {
         application.files[MovePlan.file] = (try? encoder.encode(application.plan)).map {
             String(decoding: $0, as: UTF8.self) + "\n"
         }
-        var leaking = application.filesByEstatePath.filter { !search.matches(in: $0.value).isEmpty }.keys.sorted()
+        var leaking = application.filesByEstatePath.filter { !search.matches(inBytes: $0.value).isEmpty }.keys.sorted()
         if search.matches(in: text).count > search.matches(in: estateText).count { leaking.append("the estate file") }
         guard leaking.isEmpty else {
             return leaking.map { "\($0) would hold a password in plain text; write its stack by hand" }
@@ -108,19 +109,19 @@ package struct Adoption: Sendable {
         }
         let conflictingSecrets = application.secrets.filter { name, value in (known[name] ?? value) != value }
         let taken = conflictingFiles.map(\.key) + conflictingSecrets.map { "the secret \($0.key)" }
-        let files = files.merging(application.filesByEstatePath) { _, new in new }
+        let contents = contents.merging(application.filesByEstatePath) { _, new in new }
         let secrets = secrets.merging(application.secrets) { _, new in new }
         let values = known.merging(secrets) { _, new in new }
         let faults = EstateCheck.check(
             estateText: text,
             file: "trivet.yaml",
-            files: source.below(files),
+            files: source.below(contents: contents),
             secretNames: Set(values.keys),
             values: values
         ).faults
         if faults.isEmpty, taken.isEmpty {
             estateText = text
-            self.files = files
+            self.contents = contents
             self.secrets = secrets
         }
         return taken.sorted().map { "\($0) already exists with different content, and is not overwritten" }

@@ -160,7 +160,7 @@ extension Application {
             fitting: spec,
             secrets: secrets,
             to: estate,
-            from: FileSource(filesByEstatePath),
+            from: FileSource(contents: filesByEstatePath),
             labelRules: labelRules
         )
         spec = addition.spec

@@ -27,19 +27,28 @@ extension Application {
     }
 
     private mutating func fileMount(_ mount: OldService.Mount, of service: OldService, _ old: OldServer) -> String? {
-        guard let content = old.files[mount.path], mount.isReadOnly || !FileText.isBinary(content) else {
+        guard let content = old.bytes("file", mount.path), mount.isReadOnly || old.text("file", mount.path) != nil
+        else {
             obstacles.append(
                 "\(service.name) mounts \(mount.path), which is neither a directory nor a small configuration file"
             )
             return nil
         }
-        let file = "\(Paths.slug(service.name))-\(files.count)-\(Paths.name(of: mount.target))"
-        files[file] = content
+        let file = "\(Paths.slug(service.name))-\(files.count + binaryFiles.count)-\(Paths.name(of: mount.target))"
+        addFile(content, named: file)
         decide(
             MoveDecision.name("file", for: mount.path),
             "\(mount.path) was copied to \(file) and is mounted read-only; check it for passwords before you commit it"
         )
         return "./\(file):\(mount.target):ro"
+    }
+
+    private mutating func addFile(_ content: [UInt8], named file: String) {
+        if let text = String(validating: content, as: UTF8.self) {
+            files[file] = text
+        } else {
+            binaryFiles[file] = content
+        }
     }
 
     mutating func addConfigsAndSecrets(of service: OldService, _ old: OldServer, _ document: inout YAMLValue) {
@@ -49,9 +58,9 @@ extension Application {
                 let name = Paths.slug(use["\(kind)Name"].text ?? "")
                 let config = configs.first { $0["ID"] == use["ConfigID"] }
                 if let encoded = config?["Spec"]["Data"].text, let data = Data(base64Encoded: encoded) {
-                    files["config-\(name)"] = FileText.text(of: Array(data))
+                    addFile(Array(data), named: "config-\(name)")
                     document.set([key, name, "file"], to: .text("./config-\(name)"))
-                } else if let value = Self.secretValue(in: use["File"], of: service, old), !FileText.isBinary(value) {
+                } else if let value = Self.secretValue(in: use["File"], of: service, old) {
                     let wanted = name.uppercased().replacingBytes("-", with: "_")
                     document.set([key, name, "environment"], to: .text(variable(wanted, holding: value)))
                 } else {
@@ -70,7 +79,7 @@ extension Application {
     /// reveal secrets.
     private static func secretValue(in file: JSONValue, of service: OldService, _ old: OldServer) -> String? {
         let fileName = (file["Name"].text ?? "").trimmingBytePrefix("/run/secrets/")
-        return old.found["secret"]?["\(service.swarm["Name"].text ?? "")/\(fileName)"]
+        return old.text("secret", "\(service.swarm["Name"].text ?? "")/\(fileName)")
     }
 
     private static func reference(to source: String, mountedAs file: JSONValue) -> YAMLValue {

@@ -19,7 +19,9 @@ extension Application {
         let passwords = services.flatMap { $0.environment.filter(OldSecrets.isSecret).values }.filter { $0.count > 8 }
         let overrides = "# Overrides for this estate.\n" + Self.overrides(services, generated, wanted).block
         for paths in [services[0].composeFiles] + ofPortainer {
-            guard !paths.isEmpty, paths.allSatisfy({ old.files[$0] != nil && Self.isComposeName($0) }) else { continue }
+            guard !paths.isEmpty, paths.allSatisfy({ old.text("file", $0) != nil && Self.isComposeName($0) }) else {
+                continue
+            }
             var own = self
             own.copy(paths, from: old)
             let copies = own.files.filter { files[$0.key] != $0.value }.values
@@ -44,8 +46,9 @@ extension Application {
         let beside = old.files.filter {
             Paths.directory(of: $0.key) == Paths.directory(of: paths[0]) && $0.key.hasSuffix(".env")
         }
-        for (path, text) in beside.sorted(by: <) {
-            let variables = FileText.variables(in: text).sorted(by: <)
+        for path in beside.keys.sorted() {
+            guard let text = try? TextFile.decode(old.bytes("file", path) ?? [], named: path) else { continue }
+            let variables = EnvironmentFile.variables(in: text).sorted(by: <)
             let plain = variables.filter { !$0.value.isEmpty && !OldSecrets.isSecret($0.key, $0.value) }.map(\.key)
             if !plain.isEmpty {
                 note(

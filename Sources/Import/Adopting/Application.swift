@@ -28,8 +28,9 @@ struct Application {
 
     var spec: StackSpec
     var plan = MovePlan()
-    /// The contents of the stack's files, keyed by their names in the stack's directory.
+    /// The contents of the stack's text files, keyed by their names in the stack's directory.
     var files: [String: String] = [:]
+    var binaryFiles: [String: [UInt8]] = [:]
     var secrets: [String: Secret] = [:]
     var logins: [OldDatabases.Login] = []
     /// The redirects to declare under `edge.routes`, by route.
@@ -62,7 +63,12 @@ struct Application {
     /// Whether the old web server runs the application itself, without containers.
     var isSite: Bool { plan.containers.isEmpty && plan.services.isEmpty }
 
-    var filesByEstatePath: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
+    var filesByEstatePath: [String: [UInt8]] {
+        var all: [String: [UInt8]] = [:]
+        for (file, content) in binaryFiles { all["stacks/\(name)/\(file)"] = content }
+        for (file, text) in files { all["stacks/\(name)/\(file)"] = Array(text.utf8) }
+        return all
+    }
 
     /// Records a decision, which stops the move until the operator accepts it. Equal names are numbered later.
     mutating func decide(_ name: String, _ text: String) {
@@ -75,7 +81,7 @@ struct Application {
     /// Converts the application's Compose files. Any reference to a file outside the stack's directory is an error,
     /// even an optional one.
     func read(in estate: Estate) -> ComposeResult {
-        var source = FileSource(filesByEstatePath)
+        var source = FileSource(contents: filesByEstatePath)
         source.check = { [directory = "stacks/\(name)"] path in
             guard Paths.isWithin(path, directory) else {
                 throw FileRefusal("`\(path)` is outside \(directory)", "remove it")

@@ -11,7 +11,7 @@ struct MovedApplication {
         old.lines("host", "moved").unique.compactMap { (name: String) -> MovedApplication? in
             guard let stack = estate.stack(named: name) else { return nil }
             let file = Paths.join(Paths.directory(of: stack.compose), MovePlan.file)
-            let text: String = (try? files.read(file)) ?? ""
+            let text: String = (try? files.text(file)) ?? ""
             let plan = try? JSONDecoder().decode(MovePlan.self, from: Data(text.utf8))
             return MovedApplication(stack: stack, plan: plan ?? MovePlan())
         }

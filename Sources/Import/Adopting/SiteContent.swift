@@ -196,7 +196,7 @@ struct SiteContent {
         if let name = installablePackage(for: path) { pathPackages = (pathPackages + [name]).unique }
         guard !isStateless(path) else { return [] }
         if old.size(of: path) != nil { return [path] + old.facts(.part, about: path).map(\.value) }
-        if let text = old.files[path], !FileText.isBinary(text) {
+        if old.text("file", path) != nil {
             singleFiles.append(path)
         } else {
             omissions[path] = "The site uses"

@@ -6,6 +6,17 @@ import FoundationEssentials
 package struct OldServer: Sendable {
     /// The records that the inventory script printed, keyed by kind and then by name.
     var found: [String: [String: String]] = [:]
+    /// The exact content of the records that are not UTF-8. In `found`, they have replacement characters.
+    var binary: [String: [String: [UInt8]]] = [:]
+
+    func bytes(_ kind: String, _ name: String) -> [UInt8]? {
+        if let exact = binary[kind]?[name] { return exact }
+        guard let text = found[kind]?[name] else { return nil }
+        return Array(text.utf8)
+    }
+
+    /// Returns a record, or nil if it is missing or not UTF-8.
+    func text(_ kind: String, _ name: String) -> String? { binary[kind]?[name] == nil ? found[kind]?[name] : nil }
 
     func lines(_ kind: String, _ name: String) -> [String] {
         (found[kind]?[name] ?? "").split(whereSeparator: \.isNewline).map(String.init)
@@ -39,7 +50,9 @@ extension OldServer {
         for line in output.split(separator: "\n") {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
             guard parts.count == 3, let data = Data(base64Encoded: parts[2]) else { continue }
-            found[parts[0], default: [:]][parts[1]] = FileText.text(of: Array(data))
+            let text = String(decoding: data, as: UTF8.self)
+            found[parts[0], default: [:]][parts[1]] = text
+            if !text.utf8.elementsEqual(data) { binary[parts[0], default: [:]][parts[1]] = Array(data) }
         }
         guard found["end"] != nil else { return nil }
     }

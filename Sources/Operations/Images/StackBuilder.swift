@@ -41,7 +41,7 @@ struct StackBuilder: Workflow {
         }
         let arguments = build.arguments.sorted { $0.key < $1.key }.map { "--build-arg=\($0)=\($1)" }
         let secrets = build.secrets.sorted { $0.key < $1.key }.map { id, content in
-            let bytes = FileText.bytes(of: content.reveal())
+            let bytes = content.revealBytes()
             let entry = ArchiveEntry(name: "\(ImageScript.Place.secrets)/\(id)", content: .bytes(bytes), mode: 0o600)
             return (option: "--secret=id=\(id),src=\(entry.name)", entry: entry)
         }

@@ -13,7 +13,7 @@ import Workspace
 final class AddSource: Sendable {
     private struct State {
         /// The file contents by path. A nil value means that the file does not exist.
-        var files: [String: String?] = [:]
+        var files: [String: [UInt8]?] = [:]
         var directories: Set<String> = []
         var toDownload: Set<String> = []
         var bytes = 0
@@ -72,7 +72,7 @@ final class AddSource: Sendable {
         return source
     }
 
-    private func read(_ path: String) throws -> String? {
+    private func read(_ path: String) throws -> [UInt8]? {
         if let known = state.withLock({ $0.files[path] }) { return known }
         guard boundary != nil || Self.isOutside(path) else {
             state.withLock { _ = $0.toDownload.insert(path) }
@@ -80,14 +80,14 @@ final class AddSource: Sendable {
         }
         let place = Paths.join("/", path)
         if !FileSystem.isDirectory(place) { try boundary?.check(place) }
-        let content = try boundary?.files.read(place).map(FileText.text)
+        let content = try boundary?.files.read(place)
         try keep(content, of: path)
         return content
     }
 
-    private func keep(_ content: String?, of path: String) throws {
+    private func keep(_ content: [UInt8]?, of path: String) throws {
         try state.withLock { state in
-            state.bytes += content?.utf8.count ?? 0
+            state.bytes += content?.count ?? 0
             guard state.bytes <= Limit.attachedBytes.maximum else {
                 throw FileRefusal(Limit.attachedBytes.problem, Limit.attachedBytes.remedy)
             }
@@ -101,7 +101,7 @@ final class AddSource: Sendable {
     }
 
     /// The contents of the files that were read, except those with absolute paths.
-    var found: [String: String] {
+    var found: [String: [UInt8]] {
         state.withLock { $0.files.compactMapValues(\.self).filter { !Self.isOutside($0.key) } }
     }
     var directories: [String] { state.withLock { $0.directories.sorted() } }
@@ -164,13 +164,13 @@ final class AddSource: Sendable {
         }
     }
 
-    private func content(of address: String) async throws -> String? {
+    private func content(of address: String) async throws -> [UInt8]? {
         do {
             guard let bytes = try await Web.download(address, limit: Limit.fileBytes.maximum) else { return nil }
             // Treat an HTML page as a missing file. Servers return one for directories, and some for unknown paths.
             let start = String(decoding: bytes.prefix(20), as: UTF8.self).lowercased()
             return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html")
-                ? nil : FileText.text(of: bytes)
+                ? nil : bytes
         } catch is Web.TooLarge {
             throw Failure(
                 .invalid,

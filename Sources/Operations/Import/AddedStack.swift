@@ -140,12 +140,14 @@ package struct AddedStack {
     private mutating func extractSecrets(parsed: Set<String>, volumes: [String]) {
         var extraction = SecretExtraction(spec: spec, secrets: secrets)
         extraction.extractFromEnvironment(knownSecrets)
-        for (path, text) in layout.files.sorted(by: { $0.key < $1.key }) {
+        for (path, content) in layout.files.sorted(by: { $0.key < $1.key }) {
+            guard let text = String(validating: content, as: UTF8.self) else { continue }
             // Placeholders are not filled in a directory that becomes a volume.
             let keepsKeys = parsed.contains(path) || volumes.contains { Paths.isWithin(path, $0) }
             let rest = keepsKeys ? text : extraction.extractPrivateKeys(from: text)
-            layout.files[path] = extraction.extract(knownSecrets, from: rest, isParsed: parsed.contains(path))
-            if layout.files[path] != text { remarks.append("\(path) has a placeholder where the source has a secret") }
+            let extracted = extraction.extract(knownSecrets, from: rest, isParsed: parsed.contains(path))
+            layout.files[path] = Array(extracted.utf8)
+            if extracted != text { remarks.append("\(path) has a placeholder where the source has a secret") }
         }
         spec = extraction.spec
         secrets = extraction.secrets
@@ -177,9 +179,9 @@ package struct AddedStack {
 
     /// Throws if any file that is about to be written still contains the value of a secret.
     private func refuseRemainingSecrets() async throws {
-        var texts = layout.files
-        texts[workspace.file] = EstateText.lines(of: spec).joined(separator: "\n")
-        let files = texts.filter { !knownSecrets.matches(in: $0.value).isEmpty }.keys.sorted()
+        var contents = layout.files
+        contents[workspace.file] = Array(EstateText.lines(of: spec).joined(separator: "\n").utf8)
+        let files = contents.filter { !knownSecrets.matches(inBytes: $0.value).isEmpty }.keys.sorted()
         let inDirectories = try await DirectorySearch.files(
             in: layout.directories.values.map { "/" + $0 },
             containing: knownSecrets.distinctiveTexts

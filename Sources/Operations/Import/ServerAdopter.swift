@@ -29,9 +29,11 @@ package struct ServerAdopter: Workflow {
 
     /// Writes the adopted stacks. The estate file comes last, so that an interrupted command can be rerun.
     private func write(_ adoption: Adoption) async throws {
-        let report = adoption.report(updating: try workspace.files.read("MOVING.md") ?? "")
+        let report = adoption.report(updating: try workspace.files.text("MOVING.md") ?? "")
         let stacks = ConfinedDirectory(workspace.absolute("stacks"))
-        for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }
+        for (path, content) in adoption.contents {
+            try stacks.write(bytes: content, to: Paths.rest(of: path, behind: "stacks"))
+        }
         if !adoption.secrets.isEmpty {
             try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
         }

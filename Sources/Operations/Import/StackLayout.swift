@@ -10,7 +10,7 @@ import Workspace
 /// the estate's directory stays in place, and so does the operator's own checkout.
 package struct StackLayout {
     /// The contents of the files to write, by destination path.
-    package var files: [String: String] = [:]
+    package var files: [String: [UInt8]] = [:]
     /// The directories to copy recursively, as a map from destination to source.
     package private(set) var directories: [String: String] = [:]
     /// The paths that the stack may read, for its `reads` key in the estate file.
@@ -45,7 +45,7 @@ package struct StackLayout {
             destination = "stacks/\(addition.spec.name)"
             copy(source)
         }
-        for (path, content) in addition.written { files[placed(path)] = content }
+        for (path, text) in addition.written { files[placed(path)] = Array(text.utf8) }
         reads += source.absoluteFiles.sorted()
         if let path = files.keys.filter(Names.isProjectMarkerFile).min() {
             throw Failure(
@@ -120,7 +120,7 @@ package struct StackLayout {
         var all = present
         all.read = { path in try original(path).flatMap(source.files.read) ?? present.read(path) }
         all.isDirectory = { path in original(path).map(source.files.isDirectory) ?? present.isDirectory(path) }
-        return all.below(files)
+        return all.below(contents: files)
     }
 
     /// The arguments with which `find` selects Git's directories. The estate's own repository would ignore their siblings.
@@ -162,11 +162,11 @@ package struct StackLayout {
     }
 
     /// Whether the file was already copied with a directory, possibly through a symlink within the stack.
-    private func has(_ content: String, at path: String, in directory: ConfinedDirectory) -> Bool {
+    private func has(_ content: [UInt8], at path: String, in directory: ConfinedDirectory) -> Bool {
         guard !path.hasSuffix(".env"), let real = GuardedFiles.realPath("\(directory.root)/\(path)"),
             Paths.isWithin(real, HostFile.followed("\(directory.root)/\(destination)"))
         else { return false }
-        return (try? workspace.guardedFiles.read(real)) == FileText.bytes(of: content)
+        return (try? workspace.guardedFiles.read(real)) == content
     }
 
     private func writeFiles(into directory: ConfinedDirectory) throws {
@@ -175,7 +175,7 @@ package struct StackLayout {
         for (path, content) in missing {
             // `.env` files may contain passwords that Trivet does not know about.
             let isPrivate = path.hasSuffix(".env") || privateFiles.contains(path)
-            try directory.write(content, to: path, mode: isPrivate ? "0600" : "0644")
+            try directory.write(bytes: content, to: path, mode: isPrivate ? "0600" : "0644")
         }
     }
 }

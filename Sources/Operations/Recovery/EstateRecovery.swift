@@ -93,7 +93,9 @@ package struct EstateRecovery {
         // The estate file has another name if the operator used `--estate FILE`.
         let names = ["trivet.yaml"] + recovered.files.keys.sorted()
         for name in names {
-            guard let estate = EstateReader.read(recovered.files[name] ?? "", file: name).value else { continue }
+            guard let text = try? TextFile.decode(StoredFile.decode(recovered.files[name] ?? ""), named: name),
+                let estate = EstateReader.read(text, file: name).value
+            else { continue }
             if estate.backup != nil { return (name: name, estate: estate) }
         }
         return nil
@@ -161,7 +163,7 @@ package struct EstateRecovery {
 
     private func write(_ files: [String: String]) throws {
         for (path, text) in files.sorted(by: { $0.key < $1.key }) {
-            try ConfinedDirectory(into).write(text, to: path)
+            try ConfinedDirectory(into).write(bytes: StoredFile.decode(text), to: path)
         }
     }
 

@@ -13,7 +13,7 @@ struct RecoveredEstate: Sendable {
         case unknown
     }
 
-    /// The file contents, by relative path.
+    /// The file contents in the format of `StoredFile`, by relative path.
     var files: [String: String] = [:]
     let origin: Origin
     /// The unverified files that could control local programs. They get the suffix `.from-backup` until they are

@@ -163,14 +163,8 @@ package struct RecoverySource: Sendable {
     }
 
     static func write(_ text: String, to path: String, mode: Int) throws {
-        guard
-            FileManager.default.createFile(
-                atPath: path,
-                contents: Data(FileText.bytes(of: text)),
-                attributes: [.posixPermissions: mode]
-            )
-        else {
-            throw Failure(.failed, "writing \(path) failed")
-        }
+        let content = Data(text.utf8)
+        guard FileManager.default.createFile(atPath: path, contents: content, attributes: [.posixPermissions: mode])
+        else { throw Failure(.failed, "writing \(path) failed") }
     }
 }

@@ -48,7 +48,7 @@ package struct BuildSource: Sendable {
         let rules =
             try Self.read("\(place).dockerignore", in: root, files)
             ?? Self.read("\(root)/.dockerignore", in: root, files)
-        ignored = String(decoding: rules ?? [], as: UTF8.self)
+        ignored = try TextFile.decode(rules ?? [], named: ".dockerignore")
     }
 
     /// Reads a file whose content the builder receives. The directory may come from somebody else, so a link must stay
@@ -82,7 +82,7 @@ package struct BuildSource: Sendable {
         name = place.map { Paths.name(of: $0) } ?? "Dockerfile"
         let rules =
             try place.flatMap { try files.read("\($0).dockerignore") } ?? files.read("\(directory)/.dockerignore")
-        ignored = "**/.git\n" + String(decoding: rules ?? [], as: UTF8.self).trimmingBytePrefix("\u{feff}")
+        ignored = try "**/.git\n" + TextFile.decode(rules ?? [], named: ".dockerignore")
     }
 
     /// The default image name, derived from the directory's name. It is nil for a directory such as `/`.

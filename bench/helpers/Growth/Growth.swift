@@ -46,7 +46,7 @@ enum Growth {
             "  s\(index):\n    image: registry.internal:5000/app:1\n    deploy: { replicas: \(replicas) }\n"
         }.joined()
         let text = Simulated.estate(hosts: hosts, stacks: stacks)
-        let files = FileSource { $0 == "app.yaml" ? "services:\n" + compose : nil }
+        let files = FileSource(["app.yaml": "services:\n" + compose])
         let checked = EstateCheck.check(estateText: text, file: "trivet.yaml", files: files, secretNames: [])
         guard let estate = checked.estate, checked.faults.isEmpty else {
             throw Failure(.invalid, "\(checked.faults.prefix(3))")

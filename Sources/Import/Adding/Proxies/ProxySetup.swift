@@ -63,7 +63,7 @@ struct ProxySetup {
         let text: String?
         switch content(at: path) {
         case .empty: text = nil
-        case .file(let content): text = content
+        case .file(let content): text = try TextFile.decode(Array(content.utf8), named: path)
         case .unknown: throw ProxyObstacle.unreadable(path)
         case .directory(let place):
             guard !source.isDirectory(place) else { throw ProxyObstacle.unreadable(path) }

@@ -75,7 +75,8 @@ extension Application {
         let file =
             MoveDecision.name("script", for: script.path) + "-"
             + Paths.slug(String(Paths.name(of: script.path).lowercased().prefix(12)))
-        files[file] = secretCopy(of: script.path, script.text, called: file.uppercased().replacingBytes("-", with: "_"))
+        let variable = file.uppercased().replacingBytes("-", with: "_")
+        files[file] = secretCopy(of: script.path, StoredFile.encode(script.content), called: variable)
         sites.services[index].scripts[file] = script
     }
 }

@@ -14,9 +14,9 @@ struct NginxConfiguration {
     /// The number of bytes that may still be read. It limits files that include each other many times.
     private var budget = 16 << 20
 
-    init(_ dump: String) {
+    init(_ dump: [UInt8]) {
         var path = mainFile
-        for line in FileText.bytes(of: dump).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+        for line in dump.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
             guard line.starts(with: Self.header), line.last == UInt8(ascii: ":") else {
                 files[path, default: []] += Array(line) + [UInt8(ascii: "\n")]
                 continue

@@ -18,7 +18,7 @@ struct NginxSite: Equatable {
     var problem: String?
 
     static func all(of old: OldServer) -> [NginxSite] {
-        let configuration = NginxConfiguration(old.found["web"]?["nginx"] ?? "")
+        let configuration = NginxConfiguration(old.bytes("web", "nginx") ?? [])
         let main = configuration.directives.filter { !["http", "server"].contains($0.name) }
         let shared = configuration.http.filter { $0.name != "server" }
         let named = configuration.servers.map(NginxServer.init).filter { !$0.names.isEmpty }
@@ -44,7 +44,7 @@ struct NginxSite: Equatable {
 
     /// Describes the parts of the configuration that belong to no site.
     static func leftovers(of old: OldServer) -> [String] {
-        let configuration = NginxConfiguration(old.found["web"]?["nginx"] ?? "")
+        let configuration = NginxConfiguration(old.bytes("web", "nginx") ?? [])
         let claimed = Set(all(of: old).flatMap { $0.server.names + $0.redirecting.flatMap(\.names) })
         var lines = configuration.servers.map(NginxServer.init).compactMap { server -> String? in
             let block = "the nginx server block at \(server.directive.place)"

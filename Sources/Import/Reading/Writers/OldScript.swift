@@ -3,7 +3,7 @@ import Escaping
 /// A script or settings file of the old server's administrator, which a scheduled command or a service uses.
 struct OldScript: Equatable {
     let path: String
-    let text: String
+    let content: [UInt8]
     private(set) var owner = 0
     private(set) var group = 0
     /// The permissions without the right to write, as the script is mounted.
@@ -11,9 +11,9 @@ struct OldScript: Equatable {
     let programs: [OldProgram]
 
     init?(_ path: String, on old: OldServer) {
-        guard let text = old.found["cron-script"]?[path] else { return nil }
+        guard let content = old.bytes("cron-script", path) else { return nil }
         self.path = path
-        self.text = text
+        self.content = content
         programs = old.lines("calls", path).compactMap { OldProgram($0, on: old) }
         let access = old.lines("access", path).first?.splitBytes(at: " ") ?? []
         guard access.count == 3, let permissions = Int(access[2], radix: 8) else { return }
@@ -34,6 +34,8 @@ struct OldScript: Equatable {
         }
         return scripts
     }
+
+    var text: String { String(decoding: content, as: UTF8.self) }
 
     /// The text without the lines that are comments.
     var code: String {

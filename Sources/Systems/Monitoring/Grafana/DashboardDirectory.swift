@@ -102,6 +102,6 @@ struct DashboardDirectory {
     }
 
     private static func refusal(_ error: any Error) -> FileRefusal {
-        error as? FileRefusal ?? FileRefusal("reading failed: \(error)", "check the permissions, and use UTF-8 text")
+        error as? FileRefusal ?? FileRefusal("reading failed: \(error)", "check the permissions")
     }
 }
