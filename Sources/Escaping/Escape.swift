@@ -16,7 +16,7 @@ package enum Escape {
             case "\r": output += #"\r"#
             case "\t": output += #"\t"#
             case "\0"..."\u{1f}", "\u{7f}"..."\u{9f}", "\u{2028}", "\u{2029}", "\u{feff}", "\u{fffe}", "\u{ffff}":
-                output += #"\u"# + hex(scalar.value, digits: 4)
+                output += #"\u"# + Digits.padded(scalar.value, to: 4, radix: 16)
             default: output.unicodeScalars.append(scalar)
             }
         }
@@ -75,13 +75,8 @@ package enum Escape {
     package static func url(_ text: String) -> String {
         text.utf8.map { byte in
             let isPlain = byte.isAlphanumeric || "-._~".utf8.contains(byte)
-            return isPlain ? String(Unicode.Scalar(byte)) : "%" + hex(UInt32(byte), digits: 2).uppercased()
+            return isPlain ? String(Unicode.Scalar(byte)) : "%" + Digits.hex([byte]).uppercased()
         }.joined()
-    }
-
-    private static func hex(_ value: UInt32, digits: Int) -> String {
-        let text = String(value, radix: 16)
-        return String(repeating: "0", count: max(0, digits - text.count)) + text
     }
 }
 

@@ -23,26 +23,11 @@ struct TokenSigner: Sendable {
     func read(_ kind: String, _ sealed: String) -> [String]? {
         let words = sealed.splitBytes(at: ".", keepingEmpty: true)
         let text = words.dropLast().joined(separator: ".")
-        guard let code = words.last.flatMap(Self.bytes),
+        guard let code = Digits.bytes(fromHex: (words.last ?? "").utf8), code.count == 32,
             HMAC<SHA256>.isValidAuthenticationCode(code, authenticating: Data("\(kind) \(text)".utf8), using: secret)
         else { return nil }
         return words.dropLast()
     }
 
     private var secret: SymmetricKey { SymmetricKey(data: Data(key.reveal().utf8)) }
-
-    private static func value(ofHexDigit byte: UInt8) -> UInt8? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): return byte - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): return byte - UInt8(ascii: "a") + 10
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): return byte - UInt8(ascii: "A") + 10
-        default: return nil
-        }
-    }
-
-    private static func bytes(_ hex: String) -> Data? {
-        let digits: [UInt8] = hex.utf8.compactMap { Self.value(ofHexDigit: $0) }
-        guard digits.count == hex.utf8.count, digits.count == 64 else { return nil }
-        return Data(stride(from: 0, to: 64, by: 2).map { digits[$0] << 4 | digits[$0 + 1] })
-    }
 }

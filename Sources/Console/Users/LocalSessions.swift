@@ -1,3 +1,5 @@
+import Escaping
+
 /// The login codes and sessions of the local console. It needs a login because other users of the machine can also
 /// reach its port.
 struct LocalSessions {
@@ -42,10 +44,7 @@ struct LocalSessions {
     ///   - port: the client's port.
     ///   - table: the contents of `/proc/net/tcp`.
     static func owner(of port: Int, to own: Int, in table: String) -> Int? {
-        func end(_ port: Int) -> String {
-            let digits = String(port, radix: 16, uppercase: true)
-            return "0100007F:" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
-        }
+        func end(_ port: Int) -> String { "0100007F:" + Digits.padded(port, to: 4, radix: 16).uppercased() }
         for line in table.split(separator: "\n") {
             let words = line.split(separator: " ")
             if words.count > 7, words[1] == end(port), words[2] == end(own), words[3] == "01" { return Int(words[7]) }
@@ -62,11 +61,5 @@ struct LocalSessions {
     }
 
     /// Returns a random 128-bit token in hexadecimal.
-    static func word() -> String {
-        var random = SystemRandomNumberGenerator()
-        return (0..<2).map { _ in
-            let text = String(random.next(), radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
-        }.joined()
-    }
+    static func word() -> String { Digits.hex((0..<16).map { _ in UInt8.random(in: 0...255) }) }
 }

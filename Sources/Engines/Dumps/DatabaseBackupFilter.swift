@@ -49,10 +49,7 @@ package struct DatabaseBackupFilter {
     package var ending: [UInt8] { splitter.pending }
 
     private static func decoded(_ digits: ArraySlice<UInt8>) -> String? {
-        guard !digits.isEmpty, digits.count.isMultiple(of: 2) else { return nil }
-        let bytes = stride(from: digits.startIndex, to: digits.endIndex, by: 2).compactMap { start in
-            UInt8(String(decoding: digits[start..<start + 2], as: UTF8.self), radix: 16)
-        }
-        return bytes.count * 2 == digits.count ? String(validating: bytes, as: UTF8.self) : nil
+        guard !digits.isEmpty, let bytes = Digits.bytes(fromHex: digits) else { return nil }
+        return String(validating: bytes, as: UTF8.self)
     }
 }

@@ -81,8 +81,6 @@ package final class SecretTable {
 
     /// Hashes the string with its secret values filled in, so that the digest changes when a secret does.
     func digest(of text: String, length: Int) -> String {
-        let bytes = SHA256.hash(data: Array(seal(text).reveal().utf8))
-        let digits = bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-        return String(digits.prefix(length))
+        String(Digits.hex(SHA256.hash(data: Array(seal(text).reveal().utf8))).prefix(length))
     }
 }

@@ -29,9 +29,7 @@ package struct ImageVolume: Sendable, Hashable {
     package var name: String {
         var hash: UInt32 = 2_166_136_261
         for byte in path.utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
-        let digits = String(hash, radix: 16)
-        let padding = String(repeating: "0", count: Self.hashLength - digits.count)
-        return "\(service).\(Paths.slug(path).prefix(40))-\(padding)\(digits)"
+        return "\(service).\(Paths.slug(path).prefix(40))-\(Digits.padded(hash, to: Self.hashLength, radix: 16))"
     }
 
     /// Returns the source of the service's mount. With several tasks, it is a template that Swarm expands for each.

@@ -1,3 +1,5 @@
+import Escaping
+
 /// The tag ranges and timing of a stack's automatic image updates.
 package struct UpdateRule: Sendable, Equatable, Codable {
     /// The allowed tag range of each service. The empty key holds the default for all other services.
@@ -54,6 +56,6 @@ package struct DaySpan: Sendable, Equatable, Codable, CustomStringConvertible {
     package var description: String { "\(Self.time(from))-\(Self.time(to))" }
 
     package static func time(_ minute: Int) -> String {
-        [minute / 60, minute % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+        [minute / 60, minute % 60].map { Digits.padded($0, to: 2) }.joined(separator: ":")
     }
 }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// A character that an editor shows as an ordinary space or not at all. It usually comes from copying a web page.
 struct InvisibleCharacter {
     private static let names: [UInt32: String] = [
@@ -16,10 +18,9 @@ struct InvisibleCharacter {
     let seemsIntended: Bool
 
     var name: String {
-        let digits = String(scalar.value, radix: 16, uppercase: true)
-        let padding = String(repeating: "0", count: max(0, 4 - digits.count))
+        let digits = Digits.padded(scalar.value, to: 4, radix: 16).uppercased()
         let kind = scalar.properties.isWhitespace ? "a special space" : "an invisible character"
-        return "\(Self.names[scalar.value] ?? kind) (U+\(padding)\(digits))"
+        return "\(Self.names[scalar.value] ?? kind) (U+\(digits))"
     }
 
     var remedy: String {

@@ -187,8 +187,7 @@ package struct FileStatus: Sendable, Equatable {
         guard let all = try? FileManager.default.attributesOfItem(atPath: path) else { return nil }
         isDirectory = all[.type] as? FileAttributeType == .typeDirectory
         let bits = all.number(.posixPermissions) ?? 0
-        let octal = String(bits & 0o7777, radix: 8)
-        mode = String(repeating: "0", count: max(0, 4 - octal.count)) + octal
+        mode = Digits.padded(bits & 0o7777, to: 4, radix: 8)
         owner = all[.ownerAccountName] as? String ?? ""
         group = all[.groupOwnerAccountName] as? String ?? ""
         modified = (all[.modificationDate] as? Date)?.timeIntervalSince1970 ?? 0

@@ -1,4 +1,5 @@
 import Crypto
+import Escaping
 
 /// A hash of MySQL 8's `caching_sha2_password`, which is SHA-crypt with SHA-256 and a salt of 20 bytes.
 struct SaltedPasswordHash {
@@ -17,13 +18,9 @@ struct SaltedPasswordHash {
 
     /// Parses an account's `authentication_string` from hexadecimal. Returns nil for any other kind of hash.
     init?(hex: String) {
-        let digits: [Int] = hex.compactMap(\.hexDigitValue)
-        guard digits.count == 140 else { return nil }
-        let bytes = (0..<70).map { (index: Int) -> UInt8 in
-            let high: Int = digits[2 * index] * 16
-            return UInt8(high + digits[2 * index + 1])
+        guard let bytes = Digits.bytes(fromHex: hex.utf8), bytes.count == 70, bytes.starts(with: Self.prefix) else {
+            return nil
         }
-        guard bytes.starts(with: Self.prefix) else { return nil }
         salt = Array(bytes[7..<27])
         encodedDigest = Array(bytes[27...])
     }

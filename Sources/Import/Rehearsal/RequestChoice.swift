@@ -123,7 +123,7 @@ package enum RequestChoice {
         else { return nil }
         return path.utf8.map { (byte: UInt8) -> String in
             if byte.isAlphanumeric || "/%-._~:@+,()!".utf8.contains(byte) { return String(UnicodeScalar(byte)) }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+            return "%" + Digits.hex([byte]).uppercased()
         }.joined()
     }
 

@@ -78,7 +78,7 @@ package enum QEMUCommands {
         let shell = "user,restrict=on,ipv6=off,hostfwd=tcp:\(shellAddress(host)):\(shellPort)-10.0.2.15:22"
         return (taps + [shell]).enumerated().flatMap { index, backend in
             let address = [0x52, 0x54, 0, host.network.number, host.place, index]
-                .map { byte in (byte < 16 ? "0" : "") + String(byte, radix: 16) }.joined(separator: ":")
+                .map { (byte: Int) in Digits.padded(byte, to: 2, radix: 16) }.joined(separator: ":")
             return [
                 "-netdev", "\(backend),id=eth\(index)",
                 "-device", "virtio-net-pci,romfile=,netdev=eth\(index),mac=\(address)",

@@ -1,3 +1,4 @@
+import Escaping
 package import FoundationEssentials
 import Glibc
 
@@ -7,8 +8,8 @@ package enum LocalTime {
         var seconds = time_t(date.timeIntervalSince1970)
         var parts = unsafe tm()
         _ = unsafe localtime_r(&seconds, &parts)
-        let day = unsafe [parts.tm_mon + 1, parts.tm_mday].map(padded)
-        let time = unsafe [parts.tm_hour, parts.tm_min, parts.tm_sec].map(padded)
+        let day = unsafe [parts.tm_mon + 1, parts.tm_mday].map { Digits.padded($0, to: 2) }
+        let time = unsafe [parts.tm_hour, parts.tm_min, parts.tm_sec].map { Digits.padded($0, to: 2) }
         return unsafe "\(parts.tm_year + 1900)-\(day.joined(separator: "-")) \(time.joined(separator: ":"))"
     }
 
@@ -26,8 +27,6 @@ package enum LocalTime {
         // Truncate the name, because a database name must fit into 64 characters together with the suffix.
         "\(name.prefix(36))_replaced_\(text(date).filter { $0 != ":" }.map { $0.isNumber ? "\($0)" : "_" }.joined())"
     }
-
-    private static func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
     /// Returns the seconds by which the local time is ahead of UTC at a Unix time.
     package static func offset(at unixTime: Int) -> Int {

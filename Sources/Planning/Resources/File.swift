@@ -1,4 +1,5 @@
 import Crypto
+import Escaping
 package import Estate
 
 /// A file whose entire content, mode and owner Trivet manages.
@@ -93,13 +94,5 @@ package enum Digest {
         return "*" + hex(Insecure.SHA1.hash(data: once)).uppercased()
     }
 
-    package static func hex(_ bytes: some Sequence<UInt8>) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        var text: [UInt8] = []
-        for byte in bytes {
-            text.append(digits[Int(byte >> 4)])
-            text.append(digits[Int(byte & 15)])
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
+    package static func hex(_ bytes: some Sequence<UInt8>) -> String { Digits.hex(bytes) }
 }

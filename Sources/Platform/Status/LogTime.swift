@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 package import FoundationEssentials
 
@@ -49,16 +50,12 @@ package struct LogTime: Sendable, Hashable, Comparable {
 
     /// The Unix time in the only format that Docker's API accepts, such as `1797915600.000000250`.
     package var seconds: String {
-        "\(unixTime)." + Self.padded(nanoseconds % Self.second, to: 9)
+        "\(unixTime)." + Digits.padded(nanoseconds % Self.second, to: 9)
     }
 
     /// The time in ISO 8601 format with milliseconds, such as `2026-12-22T14:30:00.250Z`.
     package var text: String {
-        "\(date.ISO8601Format().dropLast()).\(Self.padded(nanoseconds % Self.second / 1_000_000, to: 3))Z"
-    }
-
-    private static func padded(_ number: Int, to width: Int) -> String {
-        String(repeating: "0", count: max(0, width - "\(number)".count)) + "\(number)"
+        "\(date.ISO8601Format().dropLast()).\(Digits.padded(nanoseconds % Self.second / 1_000_000, to: 3))Z"
     }
 
     private static let second = 1_000_000_000

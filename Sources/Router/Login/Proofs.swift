@@ -1,4 +1,5 @@
 import Crypto
+import Escaping
 
 /// The MySQL authentication plugins that the router supports.
 ///
@@ -40,7 +41,7 @@ enum Method: String, Sendable, CaseIterable {
         let once = Array(Insecure.SHA1.hash(data: Array(password.utf8)))
         let digest = SHA256.hash(data: Array(Insecure.SHA1.hash(data: once)) + scramble + fingerprint)
         // The first byte identifies the hash algorithm, SHA-256.
-        return "\u{1}" + digest.map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined()
+        return "\u{1}" + Digits.hex(digest).uppercased()
     }
 
     private static func mix(_ left: [UInt8], _ right: [UInt8]) -> [UInt8] { zip(left, right).map { $0 ^ $1 } }
