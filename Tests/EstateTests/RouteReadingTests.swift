@@ -158,7 +158,9 @@ import Testing
         expectFault(check("a.example: 'https://web:443'"), "without `trust`", line: 3)
         expectFault(check("a.example: 'tcp://web:22'"), "cannot use", line: 3)
         expectFault(check(edge: "b.example: { redirect: a.example, to: 10.0.0.9:80 }"), "combined", line: 4)
-        expectFault(check(edge: "b.example: { redirect: 'a.example/{env.HOME}' }"), "redirect target", line: 4)
+        for ending in ["/{env.HOME}", "/a b", "/?a", "/#a", ":0", ":65536", ":99999999999999999999"] {
+            expectFault(check(edge: "b.example: { redirect: 'a.example\(ending)' }"), "redirect target", line: 4)
+        }
         expectFault(check(console: "console: { name: c.example, groups: { a: [b], b: [] } }"), "is a group", line: 5)
         let overlap = check("'*.b.example': web:80, x.b.example: web:80", ingress: "internal: ['*.b.example']")
         expectFault(overlap, "would also restrict", line: 4)

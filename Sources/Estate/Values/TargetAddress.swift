@@ -1,4 +1,5 @@
 import Escaping
+import FoundationEssentials
 
 extension RouteOptions.OutsideTarget {
     /// Whether an IP address is a loopback, link-local, unspecified or multicast address.
@@ -17,19 +18,16 @@ struct TargetAddress {
     let path: String
 
     init?(_ text: String) {
-        let afterScheme = text.bytes(after: "://")
-        let parts = RouteKey(afterScheme ?? text)
-        let isIPv6 = parts.name.hasBytePrefix("[")
-        let written = isIPv6 ? parts.name.bytes(before: "]") + "]" : parts.name.bytes(before: ":")
-        let rest = parts.name.trimmingBytePrefix(written)
-        let port: Int? = rest.hasBytePrefix(":") ? Names.port(rest.trimmingBytePrefix(":")) : nil
-        guard let host = Self.canonical(written), rest.isEmpty || port != nil, Self.isPlain(parts.path) else {
-            return nil
-        }
-        scheme = afterScheme == nil ? nil : text.bytes(before: "://").lowercased()
+        // URLComponents would repair a path with spaces or braces, so the path must be the one that was written.
+        guard let url = URLComponents(string: text.containsBytes("://") ? text : "//" + text),
+            let host = Self.canonical(url.host ?? ""), url.user == nil, url.query == nil, url.fragment == nil,
+            url.rangeOfPort == nil || (1...65535).contains(url.port ?? 0),
+            text.hasByteSuffix(url.percentEncodedPath), Self.isPlain(url.percentEncodedPath)
+        else { return nil }
+        scheme = url.scheme?.lowercased()
         self.host = host
-        self.port = port
-        path = Paths.components(of: parts.path).map { "/" + $0 }.joined()
+        port = url.port
+        path = Paths.components(of: url.percentEncodedPath).map { "/" + $0 }.joined()
     }
 
     var text: String {
