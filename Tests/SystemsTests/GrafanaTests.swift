@@ -35,6 +35,7 @@ struct GrafanaTests {
             #"{"metadata": {"name": "a", "uid": "b"}, "spec": {"title": "A"}}"#,
             #"{"metadata":{"name":"a"},"spec":{"title":"A"}}"#
         ),
+        ("\u{feff}{\r\n\"title\": \"A\",\r\n}", #"{"title":"A"}"#),
         (#"{"title": "${trivet:PASSWORD}"}"#, #"{"title":"${trivet\u003aPASSWORD}"}"#),
     ])
     func `an exported dashboard is converted for provisioning`(export: String, expected: String) throws {
@@ -46,9 +47,8 @@ struct GrafanaTests {
     }
 
     @Test(arguments: [
-        ("{\n  \"title\": \"A\"\n  \"uid\": 1}", ":3:3: invalid JSON: expected `,` or `}`"),
-        ("", ":1:1: invalid JSON"), ("[1,]", ":1:4: invalid JSON"), ("{} x", ":1:4: invalid JSON"),
-        (#"["\q"]"#, "invalid escape"), ("[\"a\\", "closing quote"), ("[]", "has no `title`"),
+        ("{\n  \"title\": \"A\"\n  \"uid\": 1}", "invalid JSON"), ("", "invalid JSON"), ("{} x", "invalid JSON"),
+        (#"["\q"]"#, "invalid JSON"), ("[\"a\\", "invalid JSON"), ("[]", "has no `title`"),
         (#"{"title": "B", "uid": "rain"}"#, "`boards/a.json` also has the uid"),
         (#"{"title": "Rain"}"#, "also has the title"), (#"{"title": "B", "uid": "trivet-host"}"#, "built-in"),
         (#"{"title": "B", "uid": "a b"}"#, "not a valid uid"), (#"{"title": "B", "elements": {}}"#, "V2 dashboard"),

@@ -27,12 +27,6 @@ struct DashboardDirectory {
                 let dashboard = try DashboardFile(files.text(file) ?? "", path: relative)
                 try checkIsUnique(dashboard, among: dashboards)
                 dashboards.append(dashboard)
-            } catch let error as JSONParser.SyntaxError {
-                let problem = "invalid JSON: \(error.problem)"
-                let remedy = "correct the file, or export the dashboard again"
-                faults.append(
-                    Fault(file: file, line: error.line, column: error.column, problem: problem, remedy: remedy)
-                )
             } catch {
                 let refusal = Self.refusal(error)
                 faults.append(Fault(file: file, problem: refusal.problem, remedy: refusal.remedy))

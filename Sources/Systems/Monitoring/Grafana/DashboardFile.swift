@@ -16,9 +16,12 @@ struct DashboardFile {
     let uid: String
     let content: String
 
-    /// - Throws: ``JSONParser/SyntaxError``, or ``FileRefusal`` if Grafana or Swarm would reject the dashboard.
+    /// - Throws: ``FileRefusal`` if Grafana or Swarm would reject the dashboard.
     init(_ text: String, path: String) throws {
-        let model = try Self.fillingInputs(of: Self.unwrapped(JSONParser.parse(text)))
+        guard let export = try? JSONDecoder().decode(JSONValue.self, from: Data(text.utf8)) else {
+            throw FileRefusal("invalid JSON", "find the error with `jq . FILE`, or export the dashboard again")
+        }
+        let model = try Self.fillingInputs(of: Self.unwrapped(export))
         self.path = path
         title = model["title"].text ?? model["spec"]["title"].text ?? ""
         uid = model["uid"].text ?? model["metadata"]["name"].text ?? ""
