@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func `the retirement is planned only together with the database and the stacks`() throws {
-        let step = try #require(PasswordRetirement(try design()))
+        let step = try #require(RouterSystem.clusterStep(in: try design()) as? PasswordRetirement)
         let state = PasswordRetirement.State(
             routers: ["a"],
             unchangedAccounts: ["site"],
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test func `after an interrupted apply the retirement is planned, and waits for the update`() throws {
-        let step = try #require(PasswordRetirement(try design()))
+        let step = try #require(RouterSystem.clusterStep(in: try design()) as? PasswordRetirement)
         let tasks = outdated(configuration: "wanted", update: "updating")
         let state = PasswordRetirement.State(routers: ["a"], unchangedAccounts: [], tasks: tasks)
         #expect(step.decide(step.expecting([], in: state)).actions.count == 1)

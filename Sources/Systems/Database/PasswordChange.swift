@@ -50,11 +50,44 @@ package struct PasswordChange: Sendable {
     }
 
     package func warnings(about plan: Plan) -> [String] {
-        guard !plan.steps.contains(where: { $0.resource.name == PasswordRetirement.actionID }) else { return [] }
+        guard !plan.steps.contains(where: { $0.resource.name == Self.actionID }) else { return [] }
         return changingUsers.map {
             "The old password of the database user \($0.name) stays valid. "
                 + "`trivet apply` removes it once the database has the new one and every stack has finished its update."
         }
+    }
+}
+
+extension PasswordChange: RouterPasswords {
+    static let engine = "database"
+    static let actionID = "retire passwords"
+    static let system = RouterSystem.name
+    static let unit = RouterSystem.unit
+    var changingNames: [String] { changingUsers.map(\.name) }
+
+    func observe(_ hosts: any HostAccess) async -> PasswordRetirement.State {
+        guard let spec = design.estate.database else { return PasswordRetirement.State(routers: []) }
+        async let database = DatabaseDriver(DatabaseSystem.goal(of: design, spec), hosts).see()
+        var now = design
+        // Keep the last known passwords of an unreadable router, so that the step still tries to update it and reports
+        // the failure.
+        now.observed.routerPasswords.merge(await Self.read(from: hosts, of: design.estate)) { $1 }
+        let change = PasswordChange(now)
+        let accounts = await database.contents?.accounts ?? []
+        let unchanged = changingUsers.filter { user in
+            let hash = Digest.nativePassword(design.password(of: user).reveal())
+            return !accounts.contains { $0.id == "\(user.name)@%" && $0.hash.reveal().uppercased() == hash }
+        }
+        let routers: [String] = hosts.reachable.filter { host in
+            changingUsers.contains { !change.previousPasswords(of: $0, on: host).isEmpty }
+        }
+        return PasswordRetirement.State(routers: routers, unchangedAccounts: unchanged.map(\.name))
+    }
+
+    func finalSettings(of host: Host) -> File? {
+        var final = design
+        final.observed.routerPasswords = [:]
+        return design.estate.database.map { RouterSystem.settingsFile(for: host, in: final, $0) }
     }
 }
 

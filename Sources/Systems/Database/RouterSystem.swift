@@ -49,7 +49,9 @@ package enum RouterSystem: System {
         ]
     }
 
-    package static func clusterStep(in design: Design) -> (any ClusterStep)? { PasswordRetirement(design) }
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? {
+        PasswordRetirement(PasswordChange(design), in: design)
+    }
 
     static func settingsFile(for host: Host, in design: Design, _ spec: DatabaseSpec) -> File {
         File(path, settings(for: host, in: design, spec), mode: "0640", group: user)

@@ -72,77 +72,23 @@ package struct PostgresPasswords: Sendable {
     }
 }
 
-/// Removes old PostgreSQL passwords from the routers once all stacks have finished their updates.
-struct PostgresPasswordRetirement: CleanupStep {
-    struct State: Sendable {
-        var hasOldPasswords: Bool
-        /// The tasks that may still use an old password, or nil if no Swarm manager responds.
-        var tasks: OutdatedTasks?
-    }
+extension PostgresPasswords: RouterPasswords {
+    static let engine = "PostgreSQL"
+    static let actionID = "retire postgres passwords"
+    static let system = PostgresRouterSystem.name
+    static let unit = PostgresRouterSystem.unit
+    var changingNames: [String] { changingUsers.map(\.name) }
 
-    struct Action: ClusterAction {
-        var users: [String]
-
-        var id: String { "retire postgres passwords" }
-        var host: String? { nil }
-        var changesCluster: Bool { true }
-        var change: Change {
-            Change(
-                .change,
-                "stop accepting the old PostgreSQL password of \(users.joined(separator: ", "))",
-                details: ["both passwords work until all stacks have finished their updates"]
-            )
-        }
-    }
-
-    private let design: Design
-    private let spec: PostgresSpec
-
-    /// Creates the step, or returns nil if no password is being changed.
-    init?(_ design: Design) {
-        guard let spec = design.estate.postgres, !PostgresPasswords(design).changingUsers.isEmpty else { return nil }
-        self.design = design
-        self.spec = spec
-    }
-
-    var subject: String { "the removal of the old PostgreSQL password" }
-    var hint: String { "both passwords still work; see `trivet status`, then run `trivet apply` again" }
-    var stallTimeout: Duration { .seconds(design.stacks.first?.timeout ?? 300) }
-
-    func observe(_ hosts: any HostAccess) async -> State {
-        async let tasks = OutdatedTasks.read(from: hosts, for: design)
+    /// All routers have the same settings, so an old password on one of them concerns them all.
+    func observe(_ hosts: any HostAccess) async -> PasswordRetirement.State {
         var now = design
-        now.observed.postgresPasswords.merge(await PostgresPasswords.read(from: hosts, of: design.estate)) { $1 }
-        return State(hasOldPasswords: !PostgresPasswords(now).changingUsers.isEmpty, tasks: await tasks)
+        now.observed.postgresPasswords.merge(await Self.read(from: hosts, of: design.estate)) { $1 }
+        return PasswordRetirement.State(routers: PostgresPasswords(now).changingUsers.isEmpty ? [] : hosts.reachable)
     }
 
-    func expecting(_ steps: [Plan.Step], in state: State) -> State {
-        var state = state
-        state.tasks?.stacks.removeAll(where: steps.deploys)
-        state.tasks?.ending = []
-        return state
-    }
-
-    func decide(_ state: State) -> Decision<Action> {
-        guard state.hasOldPasswords else { return Decision() }
-        let awaited: [String] =
-            state.tasks.map { $0.stacks.map { "the stack \($0) to be updated" } + $0.ending } ?? ["a Swarm manager"]
-        guard awaited.isEmpty else { return Decision(waiting: awaited.joined(separator: ", ")) }
-        return Decision([Action(users: PostgresPasswords(design).changingUsers.map(\.name))])
-    }
-
-    func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
+    func finalSettings(of host: Host) -> File? {
         var final = design
         final.observed.postgresPasswords = [:]
-        for host in design.estate.hosts where work.hosts.reachable.contains(host.name) {
-            let changes: [(Resource, Change)] = [
-                (.file(PostgresRouterSystem.settingsFile(in: final, spec)), Change(.change, "change")),
-                (.unit(PostgresRouterSystem.unit), Change(.reload, "reload")),
-            ]
-            for (resource, change) in changes {
-                let system = PostgresRouterSystem.name
-                try await work.hosts.apply(resource, change, system: system, on: host.name, report: work.report)
-            }
-        }
+        return design.estate.postgres.map { PostgresRouterSystem.settingsFile(in: final, $0) }
     }
 }

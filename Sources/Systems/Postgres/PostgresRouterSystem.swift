@@ -53,7 +53,9 @@ package enum PostgresRouterSystem: System {
         )
     }
 
-    package static func clusterStep(in design: Design) -> (any ClusterStep)? { PostgresPasswordRetirement(design) }
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? {
+        PasswordRetirement(PostgresPasswords(design), in: design)
+    }
 
     static func settingsFile(in design: Design, _ spec: PostgresSpec) -> File {
         let passwords = PostgresPasswords(design)
