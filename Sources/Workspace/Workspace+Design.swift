@@ -41,7 +41,7 @@ extension Workspace {
         design.passwords = passwords(of: estate, secrets)
         design.files = named
         if estate.backup != nil {
-            design.directory = await filesToBackUp(with: read.texts, of: checked.stacks, secrets)
+            design.directory = await filesToBackUp(with: read.stored, of: checked.stacks, secrets)
         }
         design.selection = selection
         design.observed.recoveredData = recoveredData
@@ -182,19 +182,19 @@ extension Workspace {
 
 /// Wraps a file source and records the content of every file that is read.
 private final class ReadFiles: Sendable {
-    private let all = Mutex<[String: String]>([:])
+    private let all = Mutex<[String: [UInt8]]>([:])
     private let origin: FileSource
 
     init(from origin: FileSource) { self.origin = origin }
 
-    var texts: [String: String] { all.withLock { $0 } }
+    var stored: [String: String] { all.withLock { $0 }.mapValues(StoredFile.encode) }
 
     var source: FileSource {
         var source = origin
         source.read = { [self] path in
-            let text = try origin.read(path)
-            if let text { all.withLock { $0[path] = text } }
-            return text
+            let content = try origin.read(path)
+            if let content { all.withLock { $0[path] = content } }
+            return content
         }
         return source
     }

@@ -58,12 +58,20 @@ package final class SecretTable {
         return SealedText(parts: parts)
     }
 
+    func seal(file content: [UInt8]) -> SealedText {
+        guard let text = String(validating: content, as: UTF8.self) else {
+            return SealedText(parts: [.binary(content)])
+        }
+        return seal(text)
+    }
+
     /// Applies `change` separately to each secret value in the string and to the plain text between them.
     func changing(_ text: String, _ change: (String) -> String) -> String {
         seal(text).parts.map { part in
             switch part {
             case .text(let text): change(text)
             case .secret(let name, let value): mark(name, Secret(change(value.reveal())))
+            case .binary: ""
             }
         }.joined()
     }
@@ -73,8 +81,6 @@ package final class SecretTable {
 
     /// Hashes the string with its secret values filled in, so that the digest changes when a secret does.
     func digest(of text: String, length: Int) -> String {
-        let bytes = SHA256.hash(data: Array(seal(text).reveal().utf8))
-        let digits = bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-        return String(digits.prefix(length))
+        String(Digits.hex(SHA256.hash(data: Array(seal(text).reveal().utf8))).prefix(length))
     }
 }
