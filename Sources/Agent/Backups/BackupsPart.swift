@@ -93,14 +93,8 @@ struct BackupsPart: AgentPart {
         let controller = controller
         let runner = runner
         let peers = peers
-        router.serve(BackupsAPI.host) { call in
-            let report = await controller.own()
-            return call.query(BackupsAPI.withDumps[...]) == nil ? report.withoutDumps : report
-        }
-        router.serve(BackupsAPI.estate) { call in
-            let report = await controller.estate()
-            return call.query(BackupsAPI.withDumps[...]) == nil ? report.withoutDumps : report
-        }
+        router.serve(BackupsAPI.host) { _ in await controller.own() }
+        router.serve(BackupsAPI.estate) { _ in await controller.estate() }
         router.serve(BackupsAPI.start) { call in
             do {
                 let job = try await call.body()
