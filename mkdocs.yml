@@ -69,7 +69,6 @@ nav:
       - Trivet itself:
           - guides/rotate-keys.md
           - guides/upgrade-trivet.md
-          - guides/upgrade-old-build.md
           - guides/uninstall.md
   - Troubleshooting:
       - troubleshooting/index.md

@@ -35,9 +35,8 @@ package enum StatusCoding {
         #""mending":"#: #""recovering":"#,
         #""word":"#: #""answer":"#,
         #""state":"shutOut""#: #""state":"blocklisted""#,
-        #""caddyAnswers":true"#: #""caddyAnswers":true,"health":{}"#,
-        #""caddyAnswers":false"#:
-            #""caddyAnswers":false,"health":{"edge":{"notes":[],"problems":["Caddy does not respond"]}}"#,
+        #""caddyAnswers":true"#: #""health":{}"#,
+        #""caddyAnswers":false"#: #""health":{"edge":{"notes":[],"problems":["Caddy does not respond"]}}"#,
         #""verdict":"#: #""isPartial":false,"verdict":"#,
     ]
 }

@@ -85,18 +85,10 @@ struct DayTests {
     @Test func `the page of a host says why it has no numbers`() {
         var snapshot = Self.snapshot(measured: 0)
         #expect(Self.text(snapshot).contains("There are no metrics yet"))
-        snapshot.day?.hosts = nil
-        #expect(Self.text(snapshot).contains("too old to report host metrics"))
         snapshot.day = nil
         #expect(!Self.text(snapshot).contains("The last day"))
         snapshot.dayIsMissing = true
         #expect(Self.text(snapshot).contains("Prometheus does not respond"))
-    }
-
-    @Test func `daily metrics from an older agent are decoded`() throws {
-        let day = try JSONDecoder().decode(DailyMetrics.self, from: Data(#"{"end":1800000000,"services":{}}"#.utf8))
-        #expect(day.hosts == nil)
-        #expect(day.end == 1_800_000_000)
     }
 
     @Test func `a container's CPU usage is computed from two samples`() {

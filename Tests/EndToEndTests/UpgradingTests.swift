@@ -113,7 +113,13 @@ extension EndToEnd.Upgrading {
     private static func upgrade(_ lab: TestLab, without away: String) async throws {
         try await lab.trivet("apply", "--yes", timeout: 600).expect(1).says("skipped: \(away)")
         try await lab.lab("start", away)
-        try await lab.becomesSynced(within: .seconds(180))
+        // The member is asked directly, because an agent of format 1 cannot read the status of upgraded hosts.
+        let state = "mariadb -Ne 'SHOW STATUS' | grep -E '^wsrep_(local_state_comment.Synced|cluster_size.3)$'"
+        try await eventually("\(away) has rejoined the database", within: .seconds(180), every: .seconds(1)) {
+            try await lab.on(away, state).output.split(whereSeparator: \.isNewline).count == 2
+        } orSaying: {
+            (try? await lab.on(away, "journalctl -u mariadb -u trivet-agent -n 40").words) ?? ""
+        }
         try await eventually("\(away) is upgraded too", within: .seconds(400), every: .seconds(5)) {
             try await lab.trivet("apply", "--yes", timeout: 600).succeeded
         } orSaying: {
@@ -124,7 +130,7 @@ extension EndToEnd.Upgrading {
         try lab.edit("trivet.yaml", "\nhosts:", "\nbackup: off\nnotify: off\nhosts:")
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
         try await lab.becomesWell(within: .seconds(120))
-        try await lab.trivet("status", "--format", "json").expect(0).says(#""mending""#, #""tidyAt""#)
+        try await lab.trivet("status", "--format", "json").expect(0).says(#""recovering""#, #""tidyAt""#)
     }
 
     /// How many pages were asked for, and the longest time without one, in seconds.

@@ -152,7 +152,7 @@ struct AlertCase: Sendable {
     }
     private static func mount(_ error: Int) -> String { "node_filesystem_device_error{fstype=\"ceph\"} \(error)" }
     private static func smart(_ value: Int) -> String {
-        "trivet_disk_health_problem{disk=\"/dev/sda\",problem=\"says itself that it is failing\"} \(value)"
+        "trivet_disk_health_problem{disk=\"/dev/sda\",problem=\"reports a SMART failure\"} \(value)"
     }
     private static func job(_ value: Int) -> String {
         "trivet_heartbeat_problem{watch=\"nightly import\",problem=\"failed\"} \(value)"

@@ -63,23 +63,11 @@ import Testing
         )
     }
 
-    @Test func `older versions receive everything except dumps`() throws {
-        func report(_ items: [BackupItem]) throws -> EstateBackups {
-            var host = HostBackups(host: "a", offers: items)
-            for item in items {
-                let job = String(decoding: try JSONEncoder().encode(BackupJob.save(item)), as: UTF8.self)
-                let record = try #require(BackupRecord(log: "JOB 1 \(job)", host: "a", isAlive: true))
-                host.records.append(record)
-                host.wishes.append(HostBackups.BackupRequest(item: item, since: record.began))
-            }
-            return EstateBackups(hosts: [host], settings: settings)
-        }
-        let old = try report([BackupItem(.volume, "wiki_db")])
-        let new = try report([BackupItem(.dump, "wiki_db"), BackupItem(.volume, "wiki_db")])
-        let batches = HostBackups.BackupRequest.batches(new.hosts[0].wishes)
-        #expect(new.withoutDumps == old)
-        #expect(batches.count == 2)
-        #expect(batches.last == old.hosts[0].wishes)
+    @Test func `the requests for dumps are sent before the others`() {
+        let since = Date(timeIntervalSince1970: 1_000_000)
+        let volume = HostBackups.BackupRequest(item: BackupItem(.volume, "wiki_db"), since: since)
+        let dump = HostBackups.BackupRequest(item: BackupItem(.dump, "wiki_db"), since: since)
+        #expect(HostBackups.BackupRequest.batches([volume, dump]) == [[dump], [volume]])
     }
 
     @Test func `the empty request that refreshes the lists of items reaches the other hosts`() {

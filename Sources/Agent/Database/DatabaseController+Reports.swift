@@ -29,7 +29,7 @@ extension DatabaseController {
     func answer(_ claim: DatabaseVoteRequest) async -> DatabaseVote {
         if isActing { return DatabaseVote(refusal: "its agent is starting or stopping MariaDB") }
         await look()
-        // The candidate checks this too, unless its agent is of version 0.2.0 or older.
+        // The candidate checks this too, but this member may know of a founder that the candidate does not.
         if let founder = founders.names.filter({ ![host, claim.host].contains($0) && seen.hosts[$0] == nil }).min() {
             return DatabaseVote(refusal: "\(founder) cannot be reached, and may have restarted the cluster")
         }

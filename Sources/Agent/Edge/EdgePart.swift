@@ -12,7 +12,7 @@ import Systems
 import Timeouts
 
 /// The part of the agent that configures the local Caddy and serves its DNS lookups of tasks.
-struct EdgePart: AgentPart, StatusContributor {
+struct EdgePart: AgentPart {
     let system = EdgeSystem.name
     let services: [any Service]
     private let state = EdgeHealth()
@@ -69,10 +69,6 @@ struct EdgePart: AgentPart, StatusContributor {
             services.append(OrderWatcher(wayIn: wayIn, table: context.table, board: board, logger: context.logger))
         }
         self.services = services
-    }
-
-    func contribute(to status: inout HostStatus) {
-        status.caddyAnswers = state.problem == nil
     }
 
     func health() async -> SystemHealth? {

@@ -160,7 +160,7 @@ struct UpdateStarter: Sendable {
         if isAsked { return running }
         throw Planning.Failure(
             .refused,
-            "the running image is not in any registry, so a rollback would be impossible; use --now to update anyway"
+            "the running image is not in any registry, so a rollback would be impossible; `trivet update apply` updates anyway"
         )
     }
 

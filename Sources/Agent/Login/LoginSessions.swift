@@ -98,7 +98,7 @@ struct LoginSessions: Sendable {
             guard users.answered[nonce] == nil else { return "this login challenge was already used: reload the page" }
             let recent = users.answered.filter { $0.value > time && $0.key.hasBytePrefix(prefix) }
             guard recent.count < Self.loginLimit else { return "this device logged in too often: wait five minutes" }
-            // The first record stops a replay, also on older agents. The second counts the device's logins.
+            // The first record stops a replay. The second counts the device's logins.
             users.answered[nonce] = end
             users.answered[prefix + nonce] = end
             return nil

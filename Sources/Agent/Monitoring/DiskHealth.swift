@@ -63,11 +63,10 @@ struct DiskHealth: Service {
             guard let smart_status else { return nil }
             let log = nvme_smart_health_information_log
             if !smart_status.passed || log?.critical_warning ?? 0 > 0 {
-                // These texts are values of a released metric's `problem` label, so they must not be reworded.
-                return Disk(name: name, problem: "says itself that it is failing")
+                return Disk(name: name, problem: "reports a SMART failure")
             }
             let isWorn = log?.percentage_used ?? 0 >= 90
-            return Disk(name: name, problem: isWorn ? "has borne 90 % of the writes that it is made for" : nil)
+            return Disk(name: name, problem: isWorn ? "has used 90 % of its rated write endurance" : nil)
         }
     }
 }

@@ -15,7 +15,7 @@ struct DbCommand: AsyncParsableCommand {
         subcommands: [
             DbStatusCommand.self, DbTopCommand.self, DbShellCommand.self, DbUsersCommand.self, DbDumpCommand.self,
             DbLoadCommand.self, DbMoveCommand.self, DbCheckCommand.self, DbFollowCommand.self, DbReplaceCommand.self,
-            DbDropCommand.self, DbRestartCommand.self, DbRecoverCommand.self, DbUpgradeCommand.self,
+            DbDropCommand.self, DbRestartCommand.self, DbRecoverCommand.self,
         ]
     )
 }

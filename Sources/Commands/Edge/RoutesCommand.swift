@@ -45,7 +45,7 @@ struct RoutesCommand: AsyncParsableCommand {
         let spec = try workspace.draft()
         let visitor = try await RouteProber.make(for: spec, in: workspace, root: root)
         let client = EstateClient(context)
-        async let edges = Self.edges(client)
+        async let edges: [EdgeStatus] = client.get(EdgeAPI.estate.query("check", true))
         var all = try await client.status().routes
         if spec.edgeRules.routes.values.contains(where: { !$0.needsService }) {
             let table = try await client.get(EdgeAPI.table)
@@ -79,16 +79,6 @@ struct RoutesCommand: AsyncParsableCommand {
         guard let text else { return routes }
         let wanted: String = RouteKey(parsing: text)?.description ?? text
         return routes.filter { $0.host == wanted || RouteKey($0.host).name == wanted }
-    }
-
-    /// Fetches the state of Caddy on every host. Returns an empty list if the agents are too old to report it.
-    private static func edges(_ client: EstateClient) async throws -> [EdgeStatus] {
-        do {
-            return try await client.get(EdgeAPI.estate.query("check", true))
-        } catch let failure as Failure where failure.kind == .refused {
-            Terminal.say("the agents are too old to report certificates: run `trivet apply` to upgrade them")
-            return []
-        }
     }
 
     static func text(_ reports: [RouteReport]) -> String {

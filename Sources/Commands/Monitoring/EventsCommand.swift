@@ -28,8 +28,7 @@ struct EventsCommand: AsyncParsableCommand {
     func run() async throws {
         let client = EstateClient(try estate.context())
         let found = try await client.get(JournalAPI.estateEvents.query("limit", limit))
-        // The limit is applied again here, because older agents return one event for a limit of 0.
-        try Listing.print(Array(found.events.sorted { $0.time < $1.time }.suffix(limit)), as: format)
+        try Listing.print(found.events.sorted { $0.time < $1.time }, as: format)
         TerminalDialogue().reportUnresponsive(found.missing)
     }
 }

@@ -40,9 +40,9 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         let answer = answer.isEmpty ? question?.example ?? "" : answer
         return switch self {
         case .restore: "trivet restore \(subject)" + (answer.isEmpty ? "" : " --at \(answer)")
-        // The request itself keeps the alias `back`, which agents of all versions accept.
+        // The request itself keeps `back` and `--now`, because an agent of `323c537a` accepts no other spelling.
         case .back: "trivet update rollback \(subject)"
-        case .update: "trivet update --now \(subject)"
+        case .update: "trivet update apply \(subject)"
         default: "trivet " + words(subject, answer).filter { $0 != "--" }.joined(separator: " ")
         }
     }

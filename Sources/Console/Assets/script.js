@@ -282,7 +282,7 @@ async function enter() {
   const bytes = (text) => new TextEncoder().encode(text), challenge = bytes(link || wall.dataset.passkey);
   const said = document.querySelector("[role=status]");
   try {
-    // Only 403 means that the link is invalid. Older hosts lack this endpoint and return another status.
+    // Only 403 means that the link is invalid.
     const known = link && await fetch("/join", { method: "POST", body: link });
     if (known.status === 403) throw new Error(await known.text());
     // A new passkey overwrites one with the same user.id, so each link supplies its own ID.

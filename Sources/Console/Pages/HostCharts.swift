@@ -10,10 +10,7 @@ enum HostCharts {
                 ? none("Metrics are unavailable because Prometheus does not respond. Check <code>trivet status</code>.")
                 : ""
         }
-        guard let hosts = day.hosts else {
-            return none("The agents are too old to report host metrics. Run <code>trivet apply</code> to upgrade them.")
-        }
-        guard let parts = hosts[host], !parts.isEmpty else {
+        guard let parts = day.hosts[host], !parts.isEmpty else {
             return none("There are no metrics yet. The first ones appear ten minutes after <code>trivet apply</code>.")
         }
         let lines = parts.sorted { order($0.key) < order($1.key) }.prefix(8).map { part, values in

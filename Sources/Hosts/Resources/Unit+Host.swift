@@ -33,7 +33,7 @@ extension Unit: BatchObservedResource {
         _ = try await Shell.run(Command("systemctl", ["reset-failed", name]))
         let now = try await observe()
         let isCurrent = now.stale.isEmpty && now.isWhole
-        switch (now.active, isCurrent && now.unread?.isEmpty ?? true, change.action) {
+        switch (now.active, isCurrent && now.unread.isEmpty, change.action) {
         case (.active, true, .create), (.active, true, .change): break
         case (.active, _, _) where isCurrent && change.action != .restart:
             await report("reloading \(name)")

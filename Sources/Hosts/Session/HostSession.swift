@@ -285,7 +285,7 @@ package final class HostSession: Sendable {
         switch reply.message {
         case .failed(let failure): return failure.on(host.name)
         case .facts(let facts) where facts.trivetVersion == TrivetVersion.current.number: markOpen(facts)
-        case .facts(let facts): return other(version: facts.trivetVersion ?? "0.1.0")
+        case .facts(let facts): return other(version: facts.trivetVersion)
         case .version(TrivetVersion.current.number): markOpen(nil)
         case .version(let version): return other(version: version)
         default: return cannotRun("the host has a different version of Trivet")

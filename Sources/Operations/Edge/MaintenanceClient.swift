@@ -12,17 +12,15 @@ package struct MaintenanceClient: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func notices() async throws -> [MaintenanceNotice] {
-        try await explainingOldAgents { try await agents.get(MaintenanceAPI.notices) }
+        try await agents.get(MaintenanceAPI.notices)
     }
 
     /// Turns on the maintenance page of these routes with the given message. A nil message turns it off.
     package func set(_ message: String?, on names: [String]) async throws {
         let request = MaintenanceRequest(routes: names.map(Self.route), message: message, who: dialogue.operatorName)
         let count = try workspace.draft().hosts.count
-        let outcome: MaintenanceOutcome = try await explainingOldAgents {
-            try await agents.withAny(fallback: true) { host in
-                try await host.hosts.ask(MaintenanceAPI.change, request, of: [host.name], within: 20)
-            }
+        let outcome: MaintenanceOutcome = try await agents.withAny(fallback: true) { host in
+            try await host.hosts.ask(MaintenanceAPI.change, request, of: [host.name], within: 20)
         }
         try Self.check(outcome, hostCount: count)
         for host in outcome.absent.sorted() { say("\(host) does not respond, and gets the change when it returns") }
@@ -55,14 +53,5 @@ package struct MaintenanceClient: Workflow {
     /// Converts a route or URL to the form in which the hosts know it.
     static func route(_ text: String) -> String {
         RouteKey(parsing: text.bytes(after: "://") ?? text)?.description ?? text
-    }
-
-    private func explainingOldAgents<Value>(_ body: () async throws -> Value) async throws -> Value {
-        do {
-            return try await body()
-        } catch var failure as Failure where failure.kind == .refused {
-            failure.next = "if the hosts run an older version of Trivet, run `trivet apply`"
-            throw failure
-        }
     }
 }

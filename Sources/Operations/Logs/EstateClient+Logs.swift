@@ -12,13 +12,8 @@ extension EstateClient {
         _ body: @escaping @Sendable (@escaping LogReader.Fetch, OpenHost) async throws -> Value
     ) async throws -> Value {
         let patience: Duration = try workspace.draft().hosts.count > 1 ? .seconds(2) : .seconds(30)
-        do {
-            return try await withAny(fallback: true) { session in
-                try await LogConnection(session).run(patience: patience) { fetch in try await body(fetch, session) }
-            }
-        } catch var failure as Failure where failure.kind == .refused {
-            failure.next = "if the hosts run an older version of Trivet, run `trivet apply`; else check `trivet status`"
-            throw failure
+        return try await withAny(fallback: true) { session in
+            try await LogConnection(session).run(patience: patience) { fetch in try await body(fetch, session) }
         }
     }
 }

@@ -70,7 +70,7 @@ package struct Facts: Sendable, Equatable, Codable {
     /// Debian's name for the processor, such as `amd64`.
     package var architecture: String
     /// The version of the program that serves the session.
-    package var trivetVersion: String?
+    package var trivetVersion = ""
     package var interfaces: [Interface]
     /// The names of the interfaces that have a default route.
     package var outward: [String]

@@ -10,9 +10,8 @@ package struct Unit: ResourceValue {
         package var enabled: UnitFileState
         /// The watched files that were modified after the unit last started.
         package var stale: [String]
-        /// The reloadable files that were modified after the unit's last start or reload. Earlier Trivet versions
-        /// report nil.
-        package var unread: [String]?
+        /// The reloadable files that were modified after the unit's last start or reload.
+        package var unread: [String]
         /// Whether the kernel state that the unit set up, such as its firewall rules, is intact.
         package var isWhole: Bool
         /// Describes the missing kernel state, as printed by the unit's `whole` check.
@@ -88,7 +87,7 @@ package struct Unit: ResourceValue {
         if !reasons.isEmpty {
             return Change(.restart, "restart", details: reasons, caution: caution, oneAtATime: rejoined != nil)
         }
-        let news = self.reasons(reloads, observed.unread ?? [], "reload", in: context)
+        let news = self.reasons(reloads, observed.unread, "reload", in: context)
         if !news.isEmpty { return Change(.reload, "reload", details: news) }
         guard observed.enabled.needsEnabling else {
             return nil

@@ -104,9 +104,6 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var swarm: Swarm?
     /// The health report of each system on the host. A system without an entry is healthy.
     package var health: [SystemName: SystemHealth]
-    /// A legacy field that is always written, because agents of status format 1 require it. It is optional because some
-    /// released agents omit it.
-    package var caddyAnswers: Bool?
     /// The state of the host's CephFS mount, or nil if volumes are local directories.
     package var files: CephMountStatus?
     /// The state of the host's database member, or nil if it has none.
@@ -163,7 +160,6 @@ package struct HostStatus: Sendable, Equatable, Codable {
         self.containersRunning = containersRunning
         self.swarm = swarm
         self.health = health
-        caddyAnswers = answered
         self.files = files
         self.database = database
         self.router = router

@@ -1,8 +1,8 @@
 package import Planning
 
 package enum BackupsAPI {
-    /// The query parameter by which a client says that it can decode `dump/…` items.
-    package static let withDumps = "dumps"
+    /// The query parameter without which an agent of `323c537a` leaves the `dump/…` items out.
+    private static let withDumps = "dumps"
     package static let host = AgentRoute<NoContent, HostBackups>(.get, "/v1/backups").query(withDumps, true)
     package static let estate = AgentRoute<NoContent, EstateBackups>(.get, "/v1/estate/backups")
         .query(withDumps, true)

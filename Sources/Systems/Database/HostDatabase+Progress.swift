@@ -5,8 +5,7 @@ extension HostDatabase {
     /// The seconds without progress after which a member that blocks no writes counts as stuck.
     package static let idleLimit = 120
 
-    /// Returns the state of a MariaDB in crash recovery. It is reported as starting, so that older agents wait for it
-    /// too.
+    /// Returns the state of a MariaDB in crash recovery. It is reported as starting, so that the others wait for it.
     package static func recovering(forks: [Fork]) -> HostDatabase {
         var member = HostDatabase(unit: .starting, forks: forks)
         member.isRecovering = true

@@ -185,8 +185,7 @@ extension RouterSystem {
     /// The router's service unit. The runtime directory is preserved, because it contains the socket unit's socket.
     ///
     /// The stop timeout is short, because logins wait while the router stops. A router requests more time if its
-    /// sessions need it. Routers up to commit `ad0f8b4` do not, and could wait 20 s for a session that has already
-    /// ended.
+    /// sessions need it.
     private static let serviceUnit = """
         [Unit]
         Description=Trivet router, the way to the database

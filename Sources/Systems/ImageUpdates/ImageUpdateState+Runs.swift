@@ -20,7 +20,7 @@ extension ImageUpdateState {
         else { return }
         tell(
             "\(unit.name) has a new image: \(caution ?? offer.change)",
-            next: "trivet update \(unit.name) --now",
+            next: "trivet update apply \(unit.name)",
             at: now,
             topic: .offered(unit: unit.name)
         )

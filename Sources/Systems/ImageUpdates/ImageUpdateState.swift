@@ -12,7 +12,7 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         package var since: Date
         package var old: ImageFacts?
         package var new: ImageFacts?
-        /// Whether the operator has requested this update with `--now`.
+        /// Whether the operator has requested this update with `trivet update apply`.
         package var isAsked = false
         package var isTold = false
         /// Whether the update has already failed once, possibly because of an unrelated problem.

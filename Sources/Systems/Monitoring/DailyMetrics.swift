@@ -26,15 +26,14 @@ package struct DailyMetrics: Sendable, Equatable, Codable {
     /// The time series, keyed by Swarm service name.
     package var services: [String: Service] = [:]
     /// Each host's utilisation from 0 to 1. The inner keys are `processor`, `memory`, `disks` (I/O time) and mount
-    /// paths (used space). Older agents omit this field.
-    package var hosts: [String: [String: [Double?]]]?
+    /// paths (used space).
+    package var hosts: [String: [String: [Double?]]] = [:]
 
     /// Creates empty time series for the 24 hours up to `now`.
     ///
     /// - Parameter now: the current time. It is rounded down to five minutes, so that all callers get the same steps.
     package init(now: Date) {
         end = Int(now.timeIntervalSince1970) / 300 * 300
-        hosts = [:]
     }
 
     package var begin: Int { end - (Self.steps - 1) * Self.step }
@@ -92,7 +91,7 @@ package struct DailyMetrics: Sendable, Equatable, Codable {
             else { continue }
             // Round to the precision of a chart. Full precision would triple the size of the response.
             let rounded = values.map { $0.map { ($0 * 1000).rounded() / 1000 } }
-            hosts?[host, default: [:]][one.labels["path"] ?? part] = rounded
+            hosts[host, default: [:]][one.labels["path"] ?? part] = rounded
         }
     }
 

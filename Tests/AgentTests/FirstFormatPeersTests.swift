@@ -10,7 +10,7 @@ import Testing
 @testable import Agent
 
 /// Agents of format 1 and those of today, side by side while an estate is upgraded.
-struct LegacySecretsTests {
+struct FirstFormatPeersTests {
     private func read<Value: Decodable>(_ json: String, as type: Value.Type) throws -> Value {
         try StatusCoding.read(type, from: Data(json.utf8))
     }
@@ -41,25 +41,13 @@ struct LegacySecretsTests {
             as: EstateStatus.self
         )
         #expect(status.hosts.first?.health[SystemName("edge")]?.problems.count == 1)
-        #expect(status.hosts.first?.caddyAnswers == false)
         #expect(!status.isPartial)
-    }
-
-    @Test func `recovering copies are counted under both released names`() throws {
-        let copies = try keys(StorageStatus.Copies(recovering: 7))
-        #expect(copies["recovering"] as? Int == 7)
-        #expect(copies["mending"] as? Int == 7)
-    }
-
-    @Test func `the Caddy of a silent host does not count as answering`() throws {
-        #expect(try keys(HostStatus.silent(name: "a", address: "", problem: "off"))["caddyAnswers"] as? Bool == false)
     }
 
     @Test func `an agent of format 1 finds what it needs in today's answers`() throws {
         var member = HostDatabase(unit: .running)
         member.isBootstrapping = true
         #expect(try keys(member)["isFounding"] as? Bool == true)
-        #expect(try keys(HostStatus(name: "a", address: "", answered: true))["caddyAnswers"] as? Bool == true)
         #expect(try keys(YieldResponse(answer: .held))["word"] as? String == "held")
         let assignment = WriterAssignment(writer: "merlin", epoch: 7)
         let news = HostRoutingState(
