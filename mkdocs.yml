@@ -48,7 +48,7 @@ nav:
           - guides/deploy-from-ci.md
           - guides/work-with-others.md
           - guides/migrate-server.md
-          - guides/discourse.md
+          - guides/mail.md
       - Ingress:
           - guides/https.md
           - guides/routes.md
@@ -82,6 +82,7 @@ nav:
   - Reference:
       - reference/estate-file.md
       - reference/compose.md
+      - reference/add.md
       - reference/commands.md
       - reference/scripting.md
       - reference/compatibility.md

@@ -10,7 +10,7 @@ package struct WriterAssignment: Sendable, Equatable, Codable {
     }
 }
 
-/// A router's view of the writer and the members, returned by `GET /v1/writer` (see docs/reference/router.md).
+/// A router's view of the writer and the members, returned by `GET /v1/writer` on its control socket.
 package struct RouterReport: Sendable, Equatable {
     package struct Member: Sendable, Equatable, Codable {
         package var name: String

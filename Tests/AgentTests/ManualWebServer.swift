@@ -36,7 +36,7 @@ final class ManualWebServer {
         let found: String? = page.components(separatedBy: "```").first { $0.hasPrefix(language) }
         let block = try #require(found)
         let lines = block.components(separatedBy: "\n").dropFirst().joined(separator: "\n")
-        return lines.replacingOccurrences(of: "10.0.0.0/24", with: "127.0.0.1")
+        return lines.replacingOccurrences(of: "10.78.0.0/16", with: "127.0.0.1")
     }
 
     private static func nginx(_ lines: String, _ address: String) -> String {

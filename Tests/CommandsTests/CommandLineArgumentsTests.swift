@@ -27,6 +27,8 @@ import Testing
         (["restart", "site_web"], "did you mean `trivet service restart` or `trivet db restart`?"),
         (["ssh", "kestrel"], "did you mean `trivet host shell`?"),
         (["upgrade"], "did you mean `trivet update` or `trivet host upgrade`?"),
+        (["down"], "did you mean `trivet service pause`?"),
+        (["pull", "site"], "did you mean `trivet update apply`?"),
         (["agnet"], "`trivet --help` lists them all"),
         (
             ["wiki", "logs"],

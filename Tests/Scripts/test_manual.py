@@ -7,7 +7,7 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[2]
 DOCS = PROJECT / "docs"
-READMES = [*PROJECT.glob("Sources/*/README.md"), *PROJECT.glob("examples/*/README.md"), PROJECT / "bench/README.md"]
+READMES = [*PROJECT.glob("Sources/*/README.md"), *PROJECT.glob("examples/*/*.md"), PROJECT / "bench/README.md"]
 PAGES = [*PROJECT.glob("*.md"), *DOCS.rglob("*.md"), *READMES]
 CODE_BLOCK = re.compile(r"^ *```([^\n]*)\n.*?^ *```$", re.MULTILINE | re.DOTALL)
 

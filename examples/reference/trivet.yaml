@@ -52,7 +52,7 @@ stacks:
     routes: { forum.weather.example: web:80 }
     metrics: { web: 80/metrics }
     env: { DB_PASSWORD: !secret forum-db, SECRET_KEY_BASE: !secret forum-key, SMTP_PASSWORD: !secret smtp }
-    # A new Discourse migrates the database, so you choose the moment. See docs/guides/discourse.md.
+    # A new Discourse migrates the database, so you choose the moment. See discourse.md.
     update: { when: notify, services: { web: { tags: x } } }
     volumes:
       shared: { quota: 100G }

@@ -6,7 +6,7 @@ import NIOCore
 import RouterProtocol
 import Systems
 
-/// A client for the control socket of this host's database router. See docs/reference/router.md.
+/// A client for the control socket of this host's database router. See docs/internals/database.md.
 struct RouterClient: Sendable {
     struct Failure: Error, CustomStringConvertible {
         var description: String

@@ -19,8 +19,8 @@ struct ApplyCommand: AsyncParsableCommand {
             hosts still finish those steps. Run the command again to continue.
 
             This command also installs your version of Trivet on the hosts, and renews their certificates once they are
-            a year old. A host that is off keeps its version until the next apply. An older version of Trivet refuses to
-            change a host that a newer one has changed.
+            a year old. A host that is off keeps its version until the next apply. The command refuses to change a host
+            that runs a newer version.
 
             EXAMPLES
               trivet apply
@@ -34,7 +34,7 @@ struct ApplyCommand: AsyncParsableCommand {
     @OptionGroup var options: SelectionOptions
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
     @Flag(help: "Allow the plan to remove what another checkout has added.") var allowRemovals = false
-    @Flag(help: "Replace DNS records at Cloudflare that currently point elsewhere.") var takeOver = false
+    @Flag(help: "Replace DNS records at Cloudflare or Hetzner that point elsewhere.") var takeOver = false
     @Option(help: ArgumentHelp("Fail if a stack makes no progress for this long.", valueName: "seconds")) var timeout =
         300
 

@@ -17,6 +17,7 @@ enum CommandLineArguments {
         "ssh": ["host shell"], "shell": ["host shell", "exec", "db shell"], "upgrade": ["update", "host upgrade"],
         "up": ["apply", "deploy"], "diff": ["plan"], "validate": ["check"], "install": ["add", "host install"],
         "stop": ["service pause"], "start": ["service resume"], "cron": ["jobs"], "node": ["host"],
+        "down": ["service pause"], "config": ["check"], "pull": ["update apply"],
     ]
 
     /// Returns an error with suggestions if the arguments name an unknown command.

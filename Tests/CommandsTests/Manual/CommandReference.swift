@@ -16,6 +16,9 @@ enum CommandReference {
 
             This page shows the `--help` of every command. [Scripting](scripting.md) lists exit codes and JSON output.
 
+            Every command takes `--help` and `--version`. Those that work on an estate also take `--estate <file>`, which
+            [selects it](scripting.md#selecting-the-estate). The help below leaves these three out.
+
             | Command | Purpose |
             |---|---|
             \(rows.joined(separator: "\n"))
@@ -27,11 +30,21 @@ enum CommandReference {
 
     private static func sections(of command: any ParsableCommand.Type, below parents: [String]) -> [String] {
         let names = parents + [command._commandName]
-        var help = HelpText.fitted(TrivetCommand.helpMessage(for: command, columns: HelpText.unbroken), to: 80)
+        let whole = TrivetCommand.helpMessage(for: command, columns: HelpText.unbroken)
+        var help = HelpText.fitted(withoutCommonOptions(whole), to: 80)
         while help.last == "\n" { help.removeLast() }
         let heading = "\(names.count > 2 ? "###" : "##") \(names.joined(separator: " "))"
         let subsections = documentedSubcommands(of: command).flatMap { sections(of: $0, below: names) }
         return [heading, "```text\n\(help)\n```"] + subsections
+    }
+
+    /// Removes the options that the page's introduction names, and the heading `OPTIONS:` if there is no other.
+    private static func withoutCommonOptions(_ help: String) -> String {
+        let common = ["  --estate <file> ", "  --version ", "  -h, --help "]
+        let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
+        let kept = lines.filter { line in !common.contains { line.hasPrefix($0) } }
+        let text = kept.joined(separator: "\n") + "\n"
+        return text.replacing("OPTIONS:\n\n", with: "").replacing(" [--estate <file>]", with: "")
     }
 
     private static func documentedSubcommands(of command: any ParsableCommand.Type) -> [any ParsableCommand.Type] {

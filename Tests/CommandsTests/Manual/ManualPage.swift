@@ -26,7 +26,9 @@ struct ManualPage: Sendable, CustomTestStringConvertible {
     static let all: [ManualPage] = {
         let files = (try? FileManager.default.subpathsOfDirectory(atPath: "\(Project.root)/docs")) ?? []
         let pages = files.filter { $0.hasSuffix(".md") }.map { "docs/\($0)" }.filter { $0 != CommandReference.path }
-        let others = ["README.md", "CONTRIBUTING.md", "examples/reference/README.md"]
+        let others = [
+            "README.md", "CONTRIBUTING.md", "examples/reference/README.md", "examples/reference/discourse.md",
+        ]
         return (others + pages.sorted()).map { ManualPage(path: $0) }
     }()
 
