@@ -132,6 +132,6 @@ import Testing
 
     @Test func `gets a warning for an image that only Discourse's launcher has`() {
         let result = checked(["compose.yaml": "services: { web: { image: local_discourse/app } }"])
-        #expect(result.notes.contains { $0.level == .warning && $0.text.contains("docs/guides/discourse.md") })
+        #expect(result.notes.contains { $0.level == .warning && $0.text.contains("examples/reference/discourse.md") })
     }
 }

@@ -2,7 +2,7 @@ import Escaping
 
 /// Recognises the files and images of Discourse's launcher, which installs Discourse without Compose.
 package enum DiscourseLauncher {
-    package static let guide = "docs/guides/discourse.md"
+    package static let guide = "examples/reference/discourse.md"
 
     /// Whether a document is a container definition for the launcher, such as `app.yml` or `standalone.yml`.
     package static func isDefinition(_ root: YAMLNode) -> Bool {
