@@ -48,7 +48,7 @@ nav:
           - guides/deploy-from-ci.md
           - guides/work-with-others.md
           - guides/migrate-server.md
-          - guides/discourse.md
+          - guides/mail.md
       - Ingress:
           - guides/https.md
           - guides/routes.md
@@ -69,7 +69,6 @@ nav:
       - Trivet itself:
           - guides/rotate-keys.md
           - guides/upgrade-trivet.md
-          - guides/upgrade-old-build.md
           - guides/uninstall.md
   - Troubleshooting:
       - troubleshooting/index.md
@@ -83,6 +82,7 @@ nav:
   - Reference:
       - reference/estate-file.md
       - reference/compose.md
+      - reference/add.md
       - reference/commands.md
       - reference/scripting.md
       - reference/compatibility.md
