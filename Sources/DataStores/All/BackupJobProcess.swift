@@ -56,7 +56,7 @@ package struct BackupJobProcess: Sendable {
         case .estate: try await making.run(BackupCommands.saveEstate(estate))
         case .users: try await making.run(BackupCommands.saveUsers(estate: estate))
         case .certificates: try await making.run(BackupCommands.saveCertificates(estate: estate))
-        case .registry: try await making.run(context.volumeScripts().saveRegistry(estate: estate))
+        case .registry: try await RegistryBackup(in: context).save()
         case .postgresBase: try await PostgresBase(in: context).save()
         default: try await store(of: item).save(item, in: context)
         }
@@ -72,7 +72,7 @@ package struct BackupJobProcess: Sendable {
     private func restore(_ restore: BackupRestore) async throws {
         switch restore.item.kind {
         case .certificates: try await context.run(BackupCommands.restoreCertificates(restore))
-        case .registry: try await VolumeRestore(restore: restore, context: context).restoreRegistry()
+        case .registry: try await RegistryBackup(in: context).restore(restore)
         default: try await store(of: restore.item).restore(restore, in: context)
         }
     }

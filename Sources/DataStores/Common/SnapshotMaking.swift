@@ -21,7 +21,6 @@ struct SnapshotMaking {
     @discardableResult
     func run(_ command: Command) async throws -> Findings {
         var command = command
-        command.environment["TRIVET_REPOSITORY"] = try await repositoryPath()
         command.environment["RESTIC"] = context.places.restic
         let output = BackupOutput(log: context.log)
         let status = try await Shell.write(to: command, onOutput: { output.read($0) }, onError: { output.read($0) }) {
@@ -38,13 +37,6 @@ struct SnapshotMaking {
         if findings.unreadable == 0, findings.vanished > 0 { return findings }
         try? await mark(BackupCatalog.markTag(of: snapshot), "\(findings.unreadable) files could not be read")
         throw JobFailure(BackupRecord.partialStatus)
-    }
-
-    /// The directory of a local repository, which a backup must leave out. It is relative if it is among the volumes.
-    private func repositoryPath() async throws -> String? {
-        guard let directory = context.settings.directory, let root = context.request.volumes?.root else { return nil }
-        return try await Shell.check(Command("realpath", ["-m", "--relative-base=\(root)", "--", directory])).lines
-            .first
     }
 
     /// The mark is a separate snapshot, because a snapshot does not record its errors and `restic tag` needs permission

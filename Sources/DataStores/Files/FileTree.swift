@@ -3,7 +3,7 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// A directory or file on one of the host's own disks, and the paths in it that a backup leaves out.
+/// A directory or file on a host, and the paths in it that a backup leaves out.
 struct FileTree: Sendable {
     let path: String
     /// Directories that are saved without their contents.
@@ -35,7 +35,7 @@ struct FileTree: Sendable {
         return whole + emptied.map { Escape.glob("\(root)/\($0)") + "/*" }
     }
 
-    var resticExclusions: [String] { patterns(below: path).flatMap { ["--exclude", $0] } }
+    func resticExclusions(at root: String) -> [String] { patterns(below: root).flatMap { ["--exclude", $0] } }
 
     /// Returns rsync's arguments that make `directory` hold an exact copy of the tree.
     func rsyncArguments(into directory: String) -> [String] {

@@ -1,4 +1,3 @@
-import Escaping
 import FoundationEssentials
 import Planning
 import Systems
@@ -86,7 +85,7 @@ struct TreeBackup {
             }
             guard let placeholders = try await copy.finish() else { return .disturbed }
             let options: [String] = ["--tag", item.rawValue, "--parent", draft, "--ignore-inode"]
-            let saved = try await backUp(in: copy.directory, options)
+            let saved = try await backUp("\(copy.directory)/\(tree.folder)", options)
             guard saved.unmodified < placeholders else { return .saved }
             try await making.mark(BackupCatalog.draftMarkTag(of: saved.snapshot ?? ""), "placeholders were read")
             throw JobFailure("restic did not find the unchanged files in the repository; run `trivet backup check`")
@@ -95,19 +94,17 @@ struct TreeBackup {
 
     /// Backs up the tree itself, and returns the snapshot's ID.
     private mutating func read(tags: [String]) async throws -> String {
-        let options: [String] = tags.flatMap { ["--tag", $0] } + tree.resticExclusions
-        guard let snapshot = try await backUp(in: Paths.directory(of: tree.path), options).snapshot else {
+        let options: [String] = tags.flatMap { ["--tag", $0] } + tree.resticExclusions(at: tree.path)
+        guard let snapshot = try await backUp(tree.path, options).snapshot else {
             throw JobFailure("restic did not report its snapshot")
         }
         return snapshot
     }
 
-    private mutating func backUp(in directory: String, _ options: [String]) async throws -> SnapshotMaking.Findings {
+    private mutating func backUp(_ path: String, _ options: [String]) async throws -> SnapshotMaking.Findings {
         // Another host may have a tree with the same path, so a local item is saved under its host's name.
         let host: String = item.host == nil ? context.settings.estate : context.request.host
-        let entering: [String] = ["-c", #"cd "$0" && exec "$@""#, directory, context.places.restic]
-        let arguments: [String] = ["backup", "--json", "--host", host] + options + ["--", tree.folder]
-        let findings = try await making.run(Command("sh", entering + arguments))
+        let findings = try await making.run(context.repository.backup(of: path, ["--host", host] + options))
         if added > 0 { context.log.say("{\"data_added\":\(added + findings.added)}") }
         added += findings.added
         return findings

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
@@ -30,6 +31,15 @@ package struct ResticRepository: Sendable {
     }
 
     func command(_ arguments: [String]) -> Command { Command(program, arguments, environment: environment) }
+
+    /// Returns the command that saves a file or directory under its own name, at the top level of a backup. Further
+    /// options can be appended.
+    func backup(of path: String, _ options: [String]) -> Command {
+        // With `PWD`, restic sees the path as it is written here, even if it leads through a link.
+        let entering: [String] = ["-C", Paths.directory(of: path), "PWD=\(Paths.directory(of: path))", program]
+        let arguments: [String] = ["backup", "--json", "./\(Paths.name(of: path))"] + options
+        return Command("env", entering + arguments, environment: environment)
+    }
 
     /// Runs restic, and copies its output to the log.
     func run(_ arguments: [String]) async throws { try await log.follow(command(arguments)) }

@@ -16,9 +16,10 @@ package struct VolumeScripts: Sendable {
         case setAside = 87
     }
 
-    let config: VolumeConfig
-    let file: ShellFile
-    var values: KeyValuePairs = ["file_system": CephNames.fileSystem]
+    private static let file = ShellFile(PackageResources.volumes_sh)
+    private let config: VolumeConfig
+
+    package init(config: VolumeConfig) { self.config = config }
 
     package func command(_ function: String, _ arguments: [String] = [], within seconds: Double) -> Command {
         call("arrive", [function] + arguments, through: [], seconds)
@@ -34,10 +35,7 @@ package struct VolumeScripts: Sendable {
 
     private func call(_ entry: String, _ words: [String], through: [String], _ seconds: Double) -> Command {
         let arguments = [config.root, config.engine.rawValue] + words
-        return file.call(entry, arguments, values: values, shell: through + ["sh", "-u"], timeout: seconds)
+        let values: KeyValuePairs<String, String> = ["file_system": CephNames.fileSystem]
+        return Self.file.call(entry, arguments, values: values, shell: through + ["sh", "-u"], timeout: seconds)
     }
-}
-
-extension VolumeScripts {
-    package init(config: VolumeConfig) { self.init(config: config, file: ShellFile(PackageResources.volumes_sh)) }
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Creates, renames and removes volumes. Each function is called through `arrive` or `keep`, which change to the storage
-# root and verify its file system. All paths are relative, so nothing is written below a mount point that lost its
-# mount.
+# Creates, renames and removes volumes and snapshots. Each function is called through `arrive` or `keep`, which change
+# to the storage root and verify its file system. All paths are relative, so nothing is written below a mount point that
+# lost its mount.
 # VolumeScripts.Refusal explains the exit codes from 81 on.
 : "${file_system:?}"
 
@@ -144,4 +144,38 @@ freeze() {
 remove_snapshot() {
     [ -d "volumes/$1/.snap/$2" ] || exit 84
     rmdir "volumes/$1/.snap/$2"
+}
+
+# claim_frozen NAME SNAPSHOT: renames the snapshot that `freeze` has made to SNAPSHOT, and prints its time. It fails if
+# there is none from the last twelve hours. Only one job can rename it, so no other job removes it while it is read.
+claim_frozen() {
+    for frozen in "volumes/$1/.snap/trivet-frozen-"*; do
+        made=${frozen##*-}
+        case $made in *[!0-9]*) continue ;; esac
+        if [ $(($(date +%s) - made)) -lt 43200 ] && mv -T "$frozen" "$2"; then echo "$made" && return 0; fi
+        rmdir "$frozen"
+    done
+    return 1
+}
+
+# save_snapshot NAME PLACE RESTIC…: runs `restic backup` with a CephFS snapshot of a volume mounted at PLACE. Each backup
+# has its own snapshot, because another host may have been given the same job while this one did not respond.
+save_snapshot() {
+    [ -d "volumes/$1" ] || exit 84
+    now=$(date +%s) own="volumes/$1/.snap/trivet-backup-" saved=$2
+    # Remove snapshots that interrupted backups left more than two days ago.
+    for old in "$own"*; do
+        begun=${old#"$own"}
+        case $begun in *[!0-9]*) continue ;; esac
+        [ $((now - begun)) -lt 172800 ] || rmdir "$old"
+    done
+    moment=$(claim_frozen "$1" "$own$now") || { moment=$now && mkdir "$own$now"; } || exit 1
+    echo "moment: $moment"
+    shift 2
+    # shellcheck disable=SC2174 # only the mount point needs the mode
+    mkdir -p -m 700 "$saved" && mount --bind "$own$now" "$saved" && "$@" --time "$(date -u -d "@$moment" '+%F %T')"
+    status=$?
+    umount "$saved"
+    rmdir "$own$now"
+    exit $status
 }

@@ -1,0 +1,27 @@
+import Hosts
+import Planning
+import Systems
+
+/// Puts complete files and directories in place.
+enum Renames {
+    private static func move(_ origin: String, to target: String) async throws {
+        try await Shell.check(Command("mv", ["-T", "--", origin, target]).whileProgressing)
+    }
+
+    /// Throws if the name is taken. Some versions of `mv` then do nothing and succeed.
+    static func move(_ origin: String, toFreeName target: String) async throws {
+        let moving = try await Shell.run(Command("mv", ["-nT", "--", origin, target]).whileProgressing)
+        guard Inode(origin) != nil else { return }
+        throw Inode(target) == nil ? JobFailure(moving.errors) : JobFailure(BackupCommands.Status.present)
+    }
+
+    /// Renames `place` to the free name `aside` if it exists, and `other` to `place`. A failure undoes the first step.
+    static func replace(_ place: String, by other: String, keeping aside: String) async throws {
+        try await withCleanup {
+            if Inode(place) != nil { try await move(place, to: aside) }
+            try await move(other, to: place)
+        } cleanup: {
+            if Inode(place) == nil, Inode(aside) != nil { try? await move(aside, to: place) }
+        }
+    }
+}
