@@ -210,7 +210,7 @@ let package = Package(
                 "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
                 "Timeouts",
             ],
-            files: ["HostData/host-data.sh", "Postgres/postgres-load.sh", "Volumes/volumes.sh"]
+            files: ["Postgres/postgres-load.sh", "Volumes/volumes.sh"]
         ),
         module("AgentAPI", ["Platform", "Systems", "Planning", "EngineTypes"]),
         module(

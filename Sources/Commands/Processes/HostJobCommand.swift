@@ -13,7 +13,7 @@ struct HostJobCommand: AsyncParsableCommand {
     )
 
     static var jobs: [any HostJob.Type] {
-        [MoveRequest.self]
+        [MoveRequest.self, HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self]
     }
 
     @Argument(help: "The kind of job.") var name: String

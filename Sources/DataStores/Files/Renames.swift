@@ -16,7 +16,7 @@ enum Renames {
     }
 
     /// Renames `place` to the free name `aside` if it exists, and `other` to `place`. A failure undoes the first step.
-    static func replace(_ place: String, by other: String, keeping aside: String) async throws {
+    static func exchange(_ place: String, for other: String, keeping aside: String) async throws {
         try await withCleanup {
             if Inode(place) != nil { try await move(place, to: aside) }
             try await move(other, to: place)

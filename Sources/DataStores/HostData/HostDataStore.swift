@@ -24,14 +24,20 @@ struct HostDataStore: ReplaceableStore {
     func inventory(on host: StoreHost, settings: BackupSettings) async -> StoreInventory? {
         let data: [HostData] = declared(in: settings).filter { !settings.excludes($0.item) }
         guard !data.isEmpty else { return StoreInventory(items: []) }
-        // The agent's own unit hides the home directories.
-        let survey = HostDataSurvey.command(for: data, in: settings)
-        let options: [String] = ["--quiet", "--wait", "--pipe", "--collect", "--description=Trivet host data survey"]
-        let words: [String] = ([survey.executable] + survey.arguments).map(Escape.dollars)
-        let unit = Command("systemd-run", options + ["--property=RuntimeMaxSec=30", "--"] + words, timeout: 5)
-        guard let listing = try? await Shell.check(unit) else { return nil }
-        let found = HostDataSurvey(listing.lines, of: data, on: host.name)
+        let survey = HostDataSurvey(data: data, host: host.name, places: HostPlaces(settings))
+        guard let found = try? await Self.runInOwnUnit(survey) else { return nil }
         return StoreInventory(items: found.filled, unsaved: found.refusals)
+    }
+
+    /// The agent's own unit hides the home directories.
+    private static func runInOwnUnit(_ survey: HostDataSurvey) async throws -> HostDataSurvey.Findings {
+        let job = try survey.command(program: JobPlaces().program)
+        let options: [String] = ["--quiet", "--wait", "--pipe", "--collect", "--description=Trivet host data survey"]
+        let words: [String] = options + ["--property=RuntimeMaxSec=30", "--", job.executable] + job.arguments
+        let result = try await Shell.check(Command("systemd-run", words, input: job.input, timeout: 5))
+        let output = HostJobOutput<HostDataSurvey>()
+        for line in result.errors.splitBytes(at: "\n") { _ = output.read(line) }
+        return try output.reply(from: survey.host, ifLost: Failure(.failed, "the survey of host data has no result"))
     }
 
     func isValid(_ item: BackupItem) -> Bool { item.host.map(VolumeName.isValid) ?? false }
@@ -42,10 +48,7 @@ struct HostDataStore: ReplaceableStore {
     }
 
     private func locate(_ data: HostData, in context: JobContext) async throws -> String {
-        let scripts = HostDataScripts(settings: context.settings, places: context.places)
-        let result = try await Shell.run(scripts.call("print_location", [data.source]))
-        try JobFailure.check(result.status, words: result.errors)
-        return result.output
+        try await HostPlaces(context.settings, places: context.places).locate(data.source).path
     }
 
     func save(_ item: BackupItem, in context: JobContext) async throws {
@@ -55,7 +58,7 @@ struct HostDataStore: ReplaceableStore {
         let tree = try await FileTree(
             path,
             skipping: data.paths(among: context.settings.without),
-            hiding: [HostDataScripts.innerCopies],
+            hiding: [HostPlace.innerCopies],
             repository: context.settings.directory
         )
         var backup = TreeBackup(item, tree: tree, volume: kind == .localVolume ? data.source : nil, context: context)
@@ -93,13 +96,8 @@ struct HostDataStore: ReplaceableStore {
 
     func restore(_ restore: BackupRestore, in context: JobContext) async throws {
         let data = try find(restore.item, in: context.settings)
-        let size: Int = try await context.repository.size(of: .id(restore.snapshot.id))
         let label: String = Self.label(in: restore.into, of: restore.item.volume) ?? ""
-        let arguments: [String] = [
-            data.source, label, restore.snapshot.id, restore.snapshot.folder, "\(size + size / 10)",
-        ]
-        let scripts = HostDataScripts(settings: context.settings, places: context.places)
-        try await context.run(scripts.call("restore_place", arguments, through: ["unshare", "--mount"]))
+        try await HostDataRestore(restore: restore, source: data.source, context: context).run(as: label)
     }
 }
 
@@ -109,15 +107,15 @@ extension HostDataStore {
         /// The restore of the stack stops the services itself.
         let users: [String] = []
         let pending: PendingSwap? = nil
-        let source: String
-        let swap: Command
+        let swap: HostDataSwap
         let host: String
         let access: StoreAccess
 
         func run() async throws -> String {
-            let result = try await access.hosts.run(swap, on: host, "replacing \(source) failed", next: "trivet status")
-            if let kept = result.lines.last { access.say("the replaced files are kept in \(kept.visible) on \(host)") }
-            return "\(source) is replaced"
+            if let kept = try await access.hosts.runJob(swap, on: host, timeout: 600) {
+                access.say("the replaced files are kept in \(kept.visible) on \(host)")
+            }
+            return "\(swap.source.visible) is replaced"
         }
 
         func obstacleToRestart(after failure: Failure) async -> Failure? { nil }
@@ -134,16 +132,13 @@ extension HostDataStore {
         guard !data.isEmpty else { return [] }
         var items: [BackupItem] = []
         for host in access.hosts.reachable {
-            let lines: [String] = try await access.lines(of: HostDataSurvey.command(for: data, in: settings), on: host)
-            items += HostDataSurvey(lines, of: data, on: host).existing
+            let survey = HostDataSurvey(data: data, host: host, places: HostPlaces(settings))
+            items += try await access.hosts.runJob(survey, on: host).existing
         }
         return items.sorted()
     }
 
-    /// Finds the host on which a replacement takes place, and the labels of its copies.
-    private func site(of replacement: Replacement, via access: StoreAccess) async throws
-        -> (scripts: HostDataScripts, source: String, host: String, labels: [String])
-    {
+    private func exchange(for replacement: Replacement, via access: StoreAccess) async throws -> Exchange {
         let settings: BackupSettings? = try await access.hosts.ask(BackupsAPI.estate).settings
         let data = try find(BackupItem(kind, replacement.name), in: settings)
         let copies: [BackupItem] = try await existingItems(like: [data], in: settings, via: access)
@@ -152,13 +147,12 @@ extension HostDataStore {
             let other = Self.label(in: replacement.other, of: replacement.name),
             let aside = Self.label(in: replacement.aside, of: replacement.name)
         else { throw Failure(.refused, "no host that responds has \(replacement.other)", next: "trivet status") }
-        return (HostDataScripts(settings: settings), data.source, host, [other, aside])
+        let swap = HostDataSwap(source: data.source, other: other, aside: aside, places: HostPlaces(settings))
+        return Exchange(swap: swap, host: host, access: access)
     }
 
     func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
-        let found = try await site(of: replacement, via: access)
-        let swap = found.scripts.call("swap", [found.source] + found.labels, timeout: 600)
-        return Exchange(source: found.source.visible, swap: swap, host: found.host, access: access)
+        try await exchange(for: replacement, via: access)
     }
 
     func removalCommand(for name: String) -> String? { nil }
@@ -170,8 +164,9 @@ extension HostDataStore {
     func losses(of replacement: Replacement, via access: StoreAccess) -> String? { nil }
 
     func obstacle(to replacement: Replacement, via access: StoreAccess) async throws -> String? {
-        let found = try await site(of: replacement, via: access)
-        return try await access.lines(of: found.scripts.call("obstacle", [found.source]), on: found.host).first?.visible
+        let found = try await exchange(for: replacement, via: access)
+        let check = HostDataCheck(source: found.swap.source, places: found.swap.places)
+        return try await access.hosts.runJob(check, on: found.host)?.visible
     }
 }
 
