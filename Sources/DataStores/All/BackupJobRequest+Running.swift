@@ -58,7 +58,7 @@ private struct BackupWork: Sendable {
         let estate = context.settings.estate
         let making = SnapshotMaking(context: context)
         switch item.kind {
-        case .estate: try await making.run(BackupCommands.saveEstate(estate))
+        case .estate: try await EstateBackup(context: context).save()
         case .users: try await making.run(BackupCommands.saveUsers(estate: estate))
         case .certificates: try await making.run(BackupCommands.saveCertificates(estate: estate))
         case .registry: try await RegistryBackup(in: context).save()

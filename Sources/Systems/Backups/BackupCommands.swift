@@ -3,7 +3,7 @@ import Escaping
 package import Estate
 package import Planning
 
-/// The short steps of backups, except those of volumes. Most of them call a function in `backups.sh`.
+/// The short steps of backups, except those of files. Most of them call a function in `backups.sh`.
 package enum BackupCommands {
     /// The exit statuses of backup jobs. Any other status comes from restic.
     package enum Status {
@@ -54,18 +54,6 @@ package enum BackupCommands {
     /// Follows a service's name in the saved list of images, in the entry for the image that its Compose file names. Only
     /// a service that takes releases has that entry.
     package static let declaredSuffix = " declared"
-
-    /// Backs up the estate's directory, a list of each service's image and digest, and the routes' rules.
-    package static func saveEstate(_ estate: String) -> Command {
-        let declaredKey = "{{json (print $.Spec.Name `\(declaredSuffix)`)}}"
-        let declared =
-            "{{range $key, $value := .Spec.Labels}}{{if eq $key `\(Labels.declaredImage)`}}"
-            + ", \(declaredKey): {{json $value}}{{end}}{{end}}"
-        let entry = "{{json .Spec.Name}}: {{json .Spec.TaskTemplate.ContainerSpec.Image}}\(declared)"
-        let format =
-            "{{if and .Spec.TaskTemplate.ContainerSpec (ne .Spec.Name `\(Docker.Anchor.name)`)}}\(entry){{end}}"
-        return call("save_estate", [estate, "\(BackupItem(.estate))", BackupsSystem.estate, format, StoredRules.label])
-    }
 
     package static func saveCertificates(estate: String) -> Command {
         Command(

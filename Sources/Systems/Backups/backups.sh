@@ -59,33 +59,7 @@ add_key() {
         "$restic" key add --user "$1" --new-password-file "$file"
 }
 
-# ---- The estate and its certificates
-
-# save_estate ESTATE TAG FILE FORMAT LABEL: backs up the estate's directory, each service's image digest in Docker's
-# FORMAT, and the routes' rules from the newest config with LABEL. If no service exists, as on new hosts before a
-# restore, the previous images and rules are kept.
-save_estate() {
-    umask 077
-    trap 'rm -rf /run/trivet/backup' EXIT
-    rm -rf /run/trivet/backup && mkdir -p /run/trivet/backup/estate && cd /run/trivet/backup || exit 1
-    cp "$3" estate/ || exit 1
-    set -o pipefail
-    services=$(docker service ls -q) || exit 1
-    if [ -n "$services" ]; then
-        # shellcheck disable=SC2086 # one word a service
-        docker service inspect --format "$4" $services |
-            awk 'BEGIN { printf "{" } NF { printf "%s%s", comma, $0; comma = "," } END { print "}" }'
-    else
-        "$restic" dump --no-lock --tag "$2" latest /estate/running.json 2> /dev/null || echo '{}'
-    fi > estate/running.json || exit 1
-    rules=$(docker config ls --filter "label=$5" --format '{{.Name}}' | sort -V | tail -n 1) || exit 1
-    if [ -z "$services" ]; then
-        "$restic" dump --no-lock --tag "$2" latest /estate/rules.json 2> /dev/null || true
-    elif [ -n "$rules" ]; then
-        docker config inspect --format '{{printf "%s" .Spec.Data}}' "$rules"
-    fi > estate/rules.json || exit 1
-    "$restic" backup --json --host "$1" --tag "$2" estate
-}
+# ---- Certificates
 
 # restore_certificates SNAPSHOT HOME USER: restores the TLS certificates, so that HTTPS works even before DNS points to
 # this host. Certificates that were obtained in the meantime are kept.
