@@ -14,7 +14,10 @@ struct HostJobCommand: AsyncParsableCommand {
     )
 
     static var jobs: [any HostJob.Type] {
-        [BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self]
+        [
+            BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self,
+            HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self,
+        ]
     }
 
     @Argument(help: "The kind of job.") var name: String
