@@ -19,6 +19,8 @@ import Testing
             var absences: [String: Absence] = [:]
             var clients = ["a": "a1", "b": "b1", "c": "c1"]
             var isSilent = false
+            /// The number of further requests that a stopping container takes to end.
+            var stopping = 0
             var takings = 0
             var steps: [String] = []
         }
@@ -74,9 +76,15 @@ import Testing
         }
 
         func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult {
-            world.change { $0.steps.append("ask \(host)") }
+            world.change { state in
+                state.steps.append("ask \(host)")
+                if state.stopping == 1 { (state.lock, state.words[host]) = (nil, .letGo) }
+                state.stopping = max(0, state.stopping - 1)
+            }
             return world.read { $0.words[host] ?? .silent }
         }
+
+        func mayBeStoppingTask(on host: String) async -> Bool { world.read { $0.stopping > 0 } }
 
         func judge(_ host: String) async -> Absence { world.read { $0.absences[host] ?? .unclear } }
         func blocked() async throws -> Set<String> { try world.ask("blocked") { $0.blocked } }
@@ -146,6 +154,23 @@ import Testing
         let failure = await #expect(throws: Planning.Failure.self) { try await fixture.gate("b").acquire("v") }
         #expect(failure?.what == "the volume v is in use on a, and only one host may use it at a time")
         #expect(failure?.kind == .locked)
+    }
+
+    @Test(arguments: [(25, true), (200, true), (400, false)])
+    func `a volume is awaited while its container stops, for as long as Docker waits`(requests: Int, isTaken: Bool)
+        async throws
+    {
+        let fixture = try Fixture()
+        defer { fixture.end() }
+        try await fixture.gate("a").acquire("v")
+        fixture.world.change { state in
+            state.words["a"] = .held
+            state.stopping = requests
+        }
+        let result = await Result.of { try await fixture.gate("b").acquire("v") }
+        #expect((result.problem == nil) == isTaken)
+        #expect(fixture.world.read { $0.lock?.host } == (isTaken ? "b" : "a"))
+        #expect(fixture.world.read { $0.blocked }.isEmpty)
     }
 
     @Test func `a host that is gone is blocklisted before its volume is taken, and the journal says so`() async throws {

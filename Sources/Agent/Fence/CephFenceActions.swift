@@ -53,6 +53,8 @@ struct CephFenceActions: FenceActions {
         await neighbours.ask(host, toYield: volume)
     }
 
+    func mayBeStoppingTask(on host: String) async -> Bool { await neighbours.mayBeStoppingTask(on: host) }
+
     func judge(_ host: String) async -> Absence { await neighbours.judge(host) }
 
     func blocked() async throws -> Set<String> { Set(try await ceph.blocklist().map(\.address)) }

@@ -15,6 +15,8 @@ actor CephGate: VolumeGate {
     }
 
     private static let pause = Duration.milliseconds(400)
+    /// This ends before the mount's own timeout, so that Docker receives the reason.
+    private static let longestWait = Duration.seconds(90)
 
     private let host: String
     private let actions: any FenceActions
@@ -42,8 +44,18 @@ actor CephGate: VolumeGate {
     func acquire(_ volume: String) async throws {
         guard try engine() == .ceph else { return }
         var waited = Duration.zero
+        var stoppingUntil = Duration.zero
         while let refusal = try await refusal(of: volume) {
-            guard waited < refusal.retryPeriod else { throw refusal.failure(volume: volume) }
+            // Docker copies the image's files when it creates a container, which Swarm does while the previous one still
+            // stops. A refusal would then roll the deployment back.
+            if case .held(let holder) = refusal, waited - stoppingUntil >= refusal.retryPeriod / 2,
+                await actions.mayBeStoppingTask(on: holder)
+            {
+                stoppingUntil = waited
+            }
+            guard waited < min(stoppingUntil + refusal.retryPeriod, Self.longestWait) else {
+                throw refusal.failure(volume: volume)
+            }
             try await TaskClock.sleep(for: Self.pause)
             waited += Self.pause
         }

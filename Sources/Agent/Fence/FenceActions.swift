@@ -15,6 +15,8 @@ protocol FenceActions: Sendable {
     func breakLock(_ lock: Handover.Lock, of volume: String) async throws -> Bool
     /// Requests that the host's agent release the volume if nothing on that host uses it.
     func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult
+    /// Returns whether Swarm may be stopping a container on the host, which could then release a volume.
+    func mayBeStoppingTask(on host: String) async -> Bool
     func judge(_ host: String) async -> Absence
     /// Returns the clients on the Ceph monitors' blocklist.
     func blocked() async throws -> Set<String>

@@ -36,6 +36,15 @@ struct Neighbours: Sendable {
         return Absence.judge(host, own: own, others: others, hosts: peers.all.count + 1)
     }
 
+    /// Whether a task still runs on the host although Swarm has told it to stop. Only a manager can rule that out.
+    func mayBeStoppingTask(on host: String) async -> Bool {
+        let tasks: [Docker.Task]? = await answer(within: timeoutSeconds) {
+            let ids: [String] = try await docker.nodes().filter { $0.name == host }.map(\.id)
+            return try await docker.tasks(filters: ["node": ids])
+        }
+        return tasks?.contains { $0.status?.state == .running && $0.desiredState != .running } ?? true
+    }
+
     /// The peers that are believed to be responsive. Querying only these avoids waiting for a timeout.
     var answering: Peers { peers.without(suspects.current) }
 
