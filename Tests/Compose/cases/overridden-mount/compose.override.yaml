@@ -1,0 +1,4 @@
+services:
+  app:
+    environment: { SETTING: first }
+    volumes: ["./local:/case/data"]
