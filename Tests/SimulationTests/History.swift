@@ -6,6 +6,8 @@ struct History {
     struct Outcome: Equatable {
         let violation: String?
         let timeline: Timeline
+        /// The moments that a fault has waited for in vain.
+        let missedMoments: [Fault.Moment]
     }
 
     private static let recoveryLimit = Duration.seconds(600)
@@ -28,7 +30,9 @@ struct History {
                     play(in: world)
                     world.shutDown()
                 }
-                continuation.resume(returning: Outcome(violation: world.violation, timeline: world.timeline))
+                let missed: [Fault.Moment] = world.waitingFaults.compactMap(\.moment)
+                let outcome = Outcome(violation: world.violation, timeline: world.timeline, missedMoments: missed)
+                continuation.resume(returning: outcome)
             }
         }
     }

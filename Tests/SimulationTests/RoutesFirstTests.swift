@@ -14,9 +14,8 @@ extension SimulationTests {
                 Fault(kind: .slowStarts, host: host, duration: .seconds(10)),
                 Fault(kind: .powerCut, host: host, duration: .seconds(70)),
             ]
-            let outcome = await History(seed: seed, storage: .directory, faults: faults + further).run()
-            #expect(outcome.violation == nil, "Seed \(seed):\n\(outcome.timeline.summary)")
-            events = Array(outcome.timeline.entries.drop { $0.kind != .fault })
+            let timeline = await History(seed: seed, storage: .directory, faults: faults + further).runAsScenario()
+            events = Array(timeline.entries.drop { $0.kind != .fault })
         }
 
         func time(of words: String...) throws -> Duration {

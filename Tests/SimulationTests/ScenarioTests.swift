@@ -1,3 +1,4 @@
+import Estate
 import Testing
 
 /// Histories that random seeds rarely draw. They are written out, because any change to the agent changes what a seed does.
@@ -61,11 +62,25 @@ extension SimulationTests {
         }
     }
 
+    @Test func `a history reports a fault whose moment never comes`() async {
+        let fault = Fault(kind: .powerCut, host: 0, duration: .seconds(1), moment: .mounting)
+        let outcome = await History(seed: 1, storage: .directory, faults: [fault]).run()
+        #expect(outcome.missedMoments == [.mounting])
+    }
+
     private func expectSafety(seeds: ClosedRange<UInt64>, _ faults: Fault...) async {
-        for seed in seeds {
-            let outcome = await History(seed: seed, faults: faults).run()
-            let violation = outcome.violation
-            #expect(violation == nil, "Seed \(seed):\n\(outcome.timeline.summary)")
-        }
+        for seed in seeds { _ = await History(seed: seed, faults: faults).runAsScenario() }
+    }
+}
+
+extension History {
+    /// Runs the history, and expects that the estate stays safe and that every fault happens.
+    func runAsScenario() async -> Timeline {
+        let outcome = await run()
+        let (violation, missedMoments) = (outcome.violation, outcome.missedMoments)
+        let report: Comment = "Seed \(seed):\n\(outcome.timeline.summary)"
+        #expect(violation == nil, report)
+        #expect(missedMoments.isEmpty, report)
+        return outcome.timeline
     }
 }
