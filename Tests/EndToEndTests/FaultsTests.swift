@@ -8,6 +8,7 @@ extension EndToEnd.Faults {
         try await lab.restoring {
             let surroundings = TestLab.surroundings(lab.name)
             let seed = Int.random(in: 1...9999)
+            print("To repeat these faults, run: Tests/Drills/faults \(seed) 5")
             let faults = Command(
                 "\(UnderTest.project)/Tests/Drills/faults",
                 ["\(seed)", "5"],

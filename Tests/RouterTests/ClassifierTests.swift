@@ -1,4 +1,5 @@
 import NIOCore
+import TestSupport
 import Testing
 
 @testable import Router
@@ -130,8 +131,9 @@ import Testing
         #expect(Classifier.classify(ByteBuffer(string: "SELECT 1"), hidesQuotes: true).kind == .read)
     }
 
-    @Test func `random input does not crash or hang the classifier`() {
-        var generator = SystemRandomNumberGenerator()
+    @Test(arguments: UInt64(1)...4)
+    func `random input does not crash or hang the classifier`(seed: UInt64) {
+        var generator = SeededGenerator(seed: seed)
         let pieces = [
             "'", "\"", "`", "/*", "*/", "--", "#", "\\", "@", "@@", ";", "SELECT", "INTO", "(", "\u{0}", "/*!", "é",
         ]

@@ -1,4 +1,5 @@
 import NIOCore
+import TestSupport
 import Testing
 
 @testable import Router
@@ -157,8 +158,9 @@ import Testing
         #expect(error.code == 2059)
     }
 
-    @Test func `random input does not crash the login handshake`() {
-        var generator = SystemRandomNumberGenerator()
+    @Test(arguments: UInt64(1)...4)
+    func `random input does not crash the login handshake`(seed: UInt64) {
+        var generator = SeededGenerator(seed: seed)
         for _ in 0..<4000 {
             let bytes = (0..<Int.random(in: 0...80, using: &generator)).map { _ in
                 UInt8.random(in: 0...255, using: &generator)

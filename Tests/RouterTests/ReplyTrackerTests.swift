@@ -1,4 +1,5 @@
 import NIOCore
+import TestSupport
 import Testing
 
 @testable import Router
@@ -107,8 +108,9 @@ import Testing
         #expect(tracker.isDone)
     }
 
-    @Test func `the tracker advances or stops on random input`() {
-        var generator = SystemRandomNumberGenerator()
+    @Test(arguments: UInt64(1)...4)
+    func `the tracker advances or stops on random input`(seed: UInt64) {
+        var generator = SeededGenerator(seed: seed)
         let forms: [ReplyTracker.Form] = [.results, .prepared, .rows, .line]
         for round in 0..<4000 {
             var tracker = ReplyTracker(forms[round % 4], isEOFDeprecated: round % 3 == 0)

@@ -2,6 +2,7 @@ import Foundation
 import Planning
 import Platform
 import Systems
+import TestSupport
 import Testing
 
 struct ForecastTests {
@@ -53,10 +54,12 @@ struct ForecastTests {
         #expect(Self.days(two, used: 90, limit: 100) == nil)
     }
 
-    @Test func `unordered and future samples do not distort the forecast`() throws {
+    @Test(arguments: UInt64(1)...4)
+    func `unordered and future samples do not distort the forecast`(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
         var samples = Self.samples(hours: 720) { $0 * 1000 }
         samples += (1...50).map { FillSample(time: Self.now + Double($0) * 86400, used: 0) }
-        let days = try #require(Self.days(samples.shuffled(), used: 720_000, limit: 960_000))
+        let days = try #require(Self.days(samples.shuffled(using: &generator), used: 720_000, limit: 960_000))
         #expect(abs(days - 10) < 0.1)
     }
 
