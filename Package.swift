@@ -335,7 +335,7 @@ let package = Package(
             dependencies: [
                 "TestSupport", "Agent", "Router", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate",
                 "EngineTypes", "Timeouts", logging, lifecycle, httpClient, nioCore, nioEmbedded, nioHTTP, hummingbird,
-                httpTypes,
+                httpTypes, "Platform",
             ],
             swiftSettings: settings
         ),
