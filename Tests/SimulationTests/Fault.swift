@@ -27,6 +27,7 @@ struct Fault {
     /// A step of a host after which a fault is most dangerous. Faults at random times would rarely hit it.
     enum Moment: CaseIterable {
         case lockingVolume, releasingVolume, mounting, leadingSwarm, pausingNode, restartingDatabase, joiningDatabase
+        case draining, installing, addingReplica
     }
 
     private typealias Repair = () -> Void

@@ -2,11 +2,16 @@ import Estate
 import TestSupport
 
 extension History {
-    /// Draws a history from the seed.
+    /// Draws a history from the seed. Few seeds include an upgrade, because it takes minutes.
     init(seed: UInt64) {
         var source = FaultSource(random: SeededGenerator(seed: ~seed))
         self.seed = seed
         storage = source.number(1...6) == 1 ? .directory : .ceph
+        guard !seed.isMultiple(of: 16) else {
+            outdatedHosts = [source.number(0...2)]
+            faults = source.faults(about: .maintenance)
+            return
+        }
         faults =
             switch source.number(1...20) {
             case 1: source.lastingStalls()
@@ -28,8 +33,14 @@ private struct Theme {
     static let everything = Theme(
         first: Fault.Kind.allCases,
         later: Fault.Kind.allCases,
-        moments: Fault.Moment.allCases,
+        moments: Fault.Moment.allCases.filter { !Theme.maintenance.moments.contains($0) },
         longPercent: 1
+    )
+    static let maintenance = Theme(
+        first: Fault.Kind.allCases,
+        later: Fault.Kind.allCases,
+        moments: [.draining, .installing, .addingReplica],
+        longPercent: 0
     )
     static let volumes = Theme(
         first: [.slowCeph, .unreliable, .cutOff, .frozenHost],

@@ -15,17 +15,21 @@ struct History {
     private static let failoverLimit = Duration.seconds(20)
     /// The estate counts as whole once it has stayed so for this long.
     private static let stablePeriod = Duration.seconds(3)
+    /// The time within which rebalancing begins after a host has returned.
+    private static let rebalancingLimit = Duration.seconds(50)
 
     /// Decides the delays and the order of concurrent work.
     var seed: UInt64
     var storage = StorageEngine.ceph
+    /// The hosts that find new packages when the faults begin. With any, the estate also rebalances automatically.
+    var outdatedHosts: [Int] = []
     var faults: [Fault]
 
     /// Runs the history on a thread of its own, outside of any task.
     func run() async -> Outcome {
         await withCheckedContinuation { continuation in
             DispatchQueue(label: "simulation").async {
-                let world = World(seed: seed, storage: storage)
+                let world = World(seed: seed, storage: storage, hasMaintenance: !outdatedHosts.isEmpty)
                 world.scheduler.jobs.collect {
                     play(in: world)
                     world.shutDown()
@@ -44,13 +48,17 @@ struct History {
         }
         awaitHealth(of: world, after: "its first start")
         let start = world.now
+        for number in outdatedHosts { world.hosts[number].packages.state = .outdated }
         for fault in faults { fault.schedule(in: world) }
-        if let loss = onlyHostLoss {
+        if let loss = onlyHostLoss, !world.hasMaintenance {
             advance(world, to: start + loss.start + Self.failoverLimit)
             if let outage = world.outage(among: world.hosts[loss.host].others) {
                 world.fail("The other hosts have not taken over within \(Self.failoverLimit): \(outage).")
             }
         }
+        awaitHealth(of: world, after: "the last fault")
+        guard world.hasMaintenance else { return }
+        advance(world, to: world.now + Self.rebalancingLimit)
         awaitHealth(of: world, after: "the last fault")
     }
 

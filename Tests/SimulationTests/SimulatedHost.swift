@@ -13,6 +13,7 @@ final class SimulatedHost: @unchecked Sendable {
     private(set) lazy var member = GaleraMember(self)
     private(set) lazy var router = RouterModel(self)
     private(set) lazy var resumeUnit = ResumeUnitModel(self)
+    private(set) lazy var packages = PackageModel(self)
     var firewall = FirewallModel()
     /// Whether the agent's requests and their responses can be lost, late or repeated.
     var isUnreliable = false
@@ -57,6 +58,7 @@ final class SimulatedHost: @unchecked Sendable {
         power = .on
         bootID = world.newID()
         bootedAt = world.now
+        packages.didBoot()
         after(milliseconds: bootMilliseconds) { self.startAgent() }
         after(milliseconds: bootMilliseconds) {
             self.enginesStarted = self.uptime

@@ -21,7 +21,7 @@ import Testing
         print("Simulated \(count) histories from seed \(selection.seeds.lowerBound), \(rate) a minute.")
     }
 
-    @Test(arguments: UInt64(1)...5)
+    @Test(arguments: [1, 2, 3, 4, 5, 16] as [UInt64])
     func `a seed repeats its history exactly`(seed: UInt64) async {
         let first = await History(seed: seed).run()
         let second = await History(seed: seed).run()

@@ -1,4 +1,5 @@
 import Estate
+import Platform
 import RouterProtocol
 
 @testable import Agent
@@ -27,7 +28,14 @@ extension World {
     }
 
     /// A trace of a fault that has not been repaired, or nil if the estate is whole.
-    var damage: String? { outage(among: hosts) ?? swarm.nodes.lazy.compactMap(damage(of:)).first }
+    var damage: String? {
+        outage(among: hosts) ?? swarm.nodes.lazy.compactMap(damage(of:)).first ?? unfinishedMove
+    }
+
+    private var unfinishedMove: String? {
+        let service = swarm.services.first { $0.labels[Labels.balancing] != nil || $0.replicas > hosts.count }
+        return service.map { "rebalancing has not cleaned up after moving \($0.name)" }
+    }
 
     private func damage(of node: SwarmNode) -> String? {
         let host = node.host
@@ -37,7 +45,13 @@ extension World {
         if node.labels[Labels.lost] ?? node.labels[Labels.vacated] != nil {
             return "\(host.name) is still marked as lost"
         }
-        if node.isPaused || node.labels[Labels.routesFirst] != nil { return "\(host.name) is still paused" }
+        if host.packages.state != .current { return "\(host.name) has not been upgraded" }
+        if node.availability == .drain || node.labels[HostReboot.label] != nil {
+            return "\(host.name) is still drained"
+        }
+        if node.availability == .pause || node.labels[Labels.routesFirst] != nil {
+            return "\(host.name) is still paused"
+        }
         if storage == .ceph, host.mount.access != .works { return "CephFS does not work on \(host.name)" }
         if !patroni.members[host.number].fenced.isEmpty { return "\(host.name) still fences a member of PostgreSQL" }
         if !host.member.isSynced || host.member.isStalled { return "MariaDB on \(host.name) is not synced" }

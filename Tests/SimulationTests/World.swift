@@ -10,9 +10,18 @@ final class World: @unchecked Sendable {
     /// The interval at which the models react to changes, and at which the checks run.
     static let tick = Duration.milliseconds(250)
     private static let startDate = Date(timeIntervalSince1970: 1_800_000_000)
+    static let rebalanceSeconds = 5
+
+    /// A window that opens with the history, in any time zone.
+    static var upgradeWindow: UpgradeWindow {
+        let localSeconds = Int(startDate.timeIntervalSince1970) + LocalZone.offset(at: startDate)
+        return UpgradeWindow(weekday: nil, minute: localSeconds % 86_400 / 60)
+    }
 
     let scheduler: Scheduler
     let storage: StorageEngine
+    /// Whether the estate has automatic upgrades and rebalancing.
+    let hasMaintenance: Bool
     /// Holds the agents' files. It is in memory, because the agents call `fsync`.
     let directory = "/dev/shm/trivet-simulation-\(UUID().uuidString)"
     private(set) lazy var hosts = Self.hostNames.indices.map { SimulatedHost(number: $0, in: self) }
@@ -32,9 +41,10 @@ final class World: @unchecked Sendable {
     private(set) var violation: String?
     private var lastID = 0
 
-    init(seed: UInt64, storage: StorageEngine) {
+    init(seed: UInt64, storage: StorageEngine, hasMaintenance: Bool) {
         scheduler = Scheduler(seed: seed)
         self.storage = storage
+        self.hasMaintenance = hasMaintenance
     }
 
     var now: Duration { scheduler.now }

@@ -54,8 +54,6 @@ struct AgentCore {
         volumeGroups = VolumeGroupsPart(context, fence: fence, volumes: volumes)
     }
 
-    var parts: [any AgentPart] { [volumes, fencing, database, failover, volumeGroups] }
-
     var swarmHandlers: SwarmHandlers { SwarmHandlers(settings: context.settings, table: context.table, ports: ports) }
 
     /// The services that follow Docker and the peers. They belong to no ``AgentPart``.

@@ -6,7 +6,7 @@ struct AgentParts {
     let space: SpacePart
     let packageUpdates: PackageUpdatesPart
     let imageUpdates: ImageUpdatesPart
-    /// All parts, in start order. A new system adds its part here.
+    /// All parts, in start order. A new system adds its part here, and to `SimulatedParts` in the tests.
     let all: [any AgentPart]
 
     init(_ core: AgentCore) {

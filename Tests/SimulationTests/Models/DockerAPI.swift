@@ -1,5 +1,6 @@
 import AsyncHTTPClient
 import EngineTypes
+import Estate
 import NIOCore
 import NIOHTTP1
 
@@ -14,7 +15,7 @@ struct DockerAPI {
         guard request.path != "/version" else { return .init(json: #"{"Version":"26.1.5","ApiVersion":"1.45"}"#) }
         let path: [String] = request.path.split(separator: "/").dropFirst().map { String($0) }
         switch path[0] {
-        case "info": return .init(json: #"{"Plugins":{"Volume":["trivet"]}}"#)
+        case "info": return .init(json: #"{"Plugins":{"Volume":["trivet"]},"Swarm":{"NodeID":"\#(host.name)"}}"#)
         case "events":
             host.docker.eventStream = ResponseStream(from: host, to: agent)
             return host.docker.eventStream?.open()
@@ -35,23 +36,55 @@ struct DockerAPI {
         case ("nodes", let id?): return swarm.nodes.first { $0.host.name == id }.map(json)
         case ("services", nil): return swarm.services.jsonList(json)
         case ("services", let id?): return swarm.services.first { $0.name == id }.map(json)
-        // The only filter that the agents use here selects the wanted tasks.
-        case ("tasks", nil): return swarm.tasks.filter { $0.isWanted || query.isEmpty }.jsonList(json)
-        case ("configs", nil): return "[]"
+        case ("tasks", nil): return tasks(matching: query).jsonList(json)
+        case ("configs", nil):
+            // The record of updates is the only config that the agents create here.
+            let specs: [String] = query.contains(Labels.updates) ? swarm.configs.values.sorted() : []
+            return specs.jsonList { #"{"Spec":\#($0)}"# }
         default:
             host.world.fail("The simulation has no model of Docker's \(path).")
             return nil
         }
     }
 
+    /// The agents select either the wanted tasks, or those of some services.
+    private func tasks(matching query: String) -> [SwarmTask] {
+        if query.isEmpty { return swarm.tasks }
+        if query.contains("desired") { return swarm.tasks.filter(\.isWanted) }
+        return swarm.tasks.filter { query.contains($0.service.name) }
+    }
+
+    /// Performs `docker node update`, whose last argument is the node.
+    func updateNode(_ arguments: [String]) {
+        guard let node = swarm.nodes.first(where: { $0.host.name == arguments.last }) else { return }
+        var labels = node.labels
+        for (option, value) in zip(arguments, arguments.dropFirst()) {
+            let key = String(value.prefix { $0 != "=" })
+            switch option {
+            case "--label-add": labels[key] = String(value.dropFirst(key.count + 1))
+            case "--label-rm": labels[key] = nil
+            case "--availability": swarm.setAvailability(.init(rawValue: value) ?? .active, of: node)
+            default: break
+            }
+        }
+        swarm.setLabels(labels, of: node)
+    }
+
     private func update(_ path: [String], _ request: SimulatedRequest) -> HTTPClientResponse {
-        if path[0] == "services" {
-            swarm.restart(path[1])
+        let body = String(buffer: request.body)
+        let spec = JSONValue(parsing: body)
+        if path == ["configs", "create"] {
+            swarm.configs[spec["Name"].text ?? ""] = body
+        } else if path[0] == "configs" {
+            swarm.configs[path[1]] = nil
+        } else if let service = swarm.services.first(where: { $0.name == path[1] }),
+            request.query == "version=\(service.version)"
+        {
+            update(service, to: spec)
         } else if let node = swarm.nodes.first(where: { $0.host.name == path[1] }),
             request.query == "version=\(node.version)"
         {
-            let spec = JSONValue(parsing: String(buffer: request.body))
-            swarm.setPaused(spec["Availability"].text == "pause", node)
+            swarm.setAvailability(.init(rawValue: spec["Availability"].text ?? "") ?? .active, of: node)
             swarm.setLabels(spec["Labels"].members.compactMapValues(\.text), of: node)
         } else {
             return .init(json: #"{"message":"update out of sequence"}"#, status: .internalServerError)
@@ -59,11 +92,23 @@ struct DockerAPI {
         return .init(json: "")
     }
 
+    private func update(_ service: SwarmService, to spec: JSONValue) {
+        let replicas = Int(spec["Mode"]["Replicated"]["Replicas"].integer ?? 0)
+        if replicas != service.replicas { host.world.note("\(service.name) has \(replicas) replicas") }
+        if replicas > service.replicas { host.reach(.addingReplica) }
+        service.replicas = replicas
+        service.labels = spec["Labels"].members.compactMapValues(\.text)
+        service.constraints = spec["TaskTemplate"]["Placement"]["Constraints"].items.compactMap(\.text)
+        // The model never reports this counter, so a spec has it only if the sender has just raised it.
+        if spec["TaskTemplate"]["ForceUpdate"].integer != nil { swarm.restart(service.name) }
+        swarm.didChange(service)
+    }
+
     private func json(_ node: SwarmNode) -> String {
         let reachability = swarm.serves(node.host) ? "reachable" : "unreachable"
         return """
             {"ID":"\(node.host.name)","Version":{"Index":\(node.version)},"Description":{"Hostname":"\(node.host.name)"},
-            "Spec":{"Role":"manager","Availability":"\(node.isPaused ? "pause" : "active")","Labels":\(node.labels.isEmpty ? "{}" : node.labels.json)},
+            "Spec":{"Role":"manager","Availability":"\(node.availability.rawValue)","Labels":\(node.labels.isEmpty ? "{}" : node.labels.json)},
             "Status":{"State":"\(node.state.rawValue)","Addr":"\(node.host.address)"},
             "ManagerStatus":{"Leader":\(node.host === swarm.leader),"Reachability":"\(reachability)"}}
             """
@@ -71,9 +116,14 @@ struct DockerAPI {
 
     private func json(_ service: SwarmService) -> String {
         let mount = service.volume.map { #"{"Type":"volume","Source":"\#($0)"}"# } ?? ""
+        let running: Int = swarm.wantedTasks(of: service).count { $0.state == .running }
+        let labels = service.labels.isEmpty ? "{}" : service.labels.json
+        let order = service.isSpread ? "start-first" : "stop-first"
         return """
-            {"ID":"\(service.name)","ServiceStatus":{"DesiredTasks":\(service.replicas)},
-            "Spec":{"Name":"\(service.name)","Mode":{"Replicated":{"Replicas":\(service.replicas)}},"TaskTemplate":{
+            {"ID":"\(service.name)","Version":{"Index":\(service.version)},
+            "ServiceStatus":{"DesiredTasks":\(service.replicas),"RunningTasks":\(running)},
+            "Spec":{"Name":"\(service.name)","Labels":\(labels),"UpdateConfig":{"Order":"\(order)"},
+            "Mode":{"Replicated":{"Replicas":\(service.replicas)}},"TaskTemplate":{
             "ContainerSpec":{"Mounts":[\(mount)]},"Placement":{"Constraints":\(service.constraints.jsonList { "\"\($0)\"" })}}}}
             """
     }

@@ -98,7 +98,7 @@ final class GaleraMember {
 extension GaleraMember {
     func run(_ call: ScriptCall, _ reply: Reply<CommandResult>) {
         switch call.function {
-        case "end_connections", "list_keyless": return reply.succeed(.success)
+        case "end_connections", "list_keyless", "upgrade_tables": return reply.succeed(.success)
         case "note_forks": noteForks(call.arguments[0])
         case "join_cluster":
             if processID == nil { preferredDonors = call.arguments[0].split(separator: ",").map { String($0) } }

@@ -15,7 +15,7 @@ final class ResumeUnitModel {
         guard let due, due <= host.world.now, swarm.serves(host) else { return }
         self.due = nil
         for node in swarm.nodes where node.labels[Labels.routesFirst] != nil {
-            swarm.setPaused(false, node)
+            if node.availability == .pause { swarm.setAvailability(.active, of: node) }
             swarm.setLabels(node.labels.filter { $0.key != Labels.routesFirst }, of: node)
         }
     }

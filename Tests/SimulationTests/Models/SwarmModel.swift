@@ -9,12 +9,14 @@ final class SwarmModel {
     let services: [SwarmService]
     private(set) var tasks: [SwarmTask] = []
     private(set) var leader: SimulatedHost?
+    /// The spec of each config as JSON, by its name.
+    var configs: [String: String] = [:]
     private var nextElection: Duration?
 
     init(_ world: World) {
         self.world = world
         nodes = world.hosts.map(SwarmNode.init)
-        services = SwarmService.all(with: world.storage)
+        services = SwarmService.all(with: world.storage) + (world.hasMaintenance ? [SwarmService.movable()] : [])
         tasks = services.flatMap { repeatElement($0, count: $0.replicas) }
             .map { SwarmTask(of: $0, delay: .seconds(1), in: world) }
         leader = world.scheduler.pick(from: world.hosts)
@@ -55,11 +57,46 @@ final class SwarmModel {
         didChange(node)
     }
 
-    func setPaused(_ isPaused: Bool, _ node: SwarmNode) {
-        guard isPaused != node.isPaused else { return }
-        world.note("\(node.host.name) \(isPaused ? "is paused" : "accepts tasks again")")
-        node.isPaused = isPaused
-        if isPaused { node.host.reach(.pausingNode) }
+    /// Changes whether the node accepts tasks. The next ``setLabels(_:of:)`` completes the node's update.
+    func setAvailability(_ availability: SwarmNode.Availability, of node: SwarmNode) {
+        guard availability != node.availability else { return }
+        node.availability = availability
+        switch availability {
+        case .active: world.note("\(node.host.name) accepts tasks again")
+        case .pause:
+            world.note("\(node.host.name) is paused")
+            node.host.reach(.pausingNode)
+        case .drain:
+            world.note("\(node.host.name) is drained")
+            node.host.reach(.draining)
+            if nodes.count(where: { $0.availability == .drain }) > 1 { world.fail("Two hosts are drained at once.") }
+        }
+    }
+
+    /// Adds and removes tasks until they match the service's changed spec.
+    func didChange(_ service: SwarmService) {
+        service.version += 1
+        for task in wantedTasks(of: service) {
+            if let node = task.node, !service.fits(node) { replace(task) }
+        }
+        while wantedTasks(of: service).count < service.replicas {
+            let task = SwarmTask(of: service, delay: .zero, in: world)
+            tasks.append(task)
+            assign(task)
+        }
+        while wantedTasks(of: service).count > service.replicas {
+            let all = wantedTasks(of: service)
+            let crowded = all.max { load(of: service, on: $0.node) < load(of: service, on: $1.node) }
+            let surplus = all.first { $0.state != .running } ?? crowded
+            surplus?.isWanted = false
+        }
+        for host in world.hosts where serves(host) { host.docker.publish("service", "update", id: service.name) }
+    }
+
+    func wantedTasks(of service: SwarmService) -> [SwarmTask] { tasks.filter { $0.isWanted && $0.service === service } }
+
+    private func load(of service: SwarmService, on node: SwarmNode?) -> Int {
+        wantedTasks(of: service).count { $0.node === node }
     }
 
     /// Replaces the service's tasks. The new ones start while the old ones are still stopping.
@@ -89,7 +126,7 @@ final class SwarmModel {
     private func didChange(_ node: SwarmNode) {
         node.version += 1
         for task in tasks where task.isWanted && task.node === node {
-            if node.state == .down || !task.service.fits(node) { replace(task) }
+            if node.state == .down || node.availability == .drain || !task.service.fits(node) { replace(task) }
         }
         for host in world.hosts where serves(host) { host.docker.publish("node", "update", id: node.host.name) }
     }
@@ -106,7 +143,11 @@ final class SwarmModel {
 
     /// Background tasks join the first service where they can, so that one failure hits both.
     private func assign(_ task: SwarmTask) {
-        let eligible = nodes.filter { $0.state == .ready && !$0.isPaused && task.service.fits($0) }
+        var eligible = nodes.filter { $0.state == .ready && $0.availability == .active && task.service.fits($0) }
+        if task.service.isSpread {
+            let least: Int? = eligible.map { load(of: task.service, on: $0) }.min()
+            eligible = eligible.filter { load(of: task.service, on: $0) == least }
+        }
         let companion = task.service.isBackground ? tasks.last { $0.service.name == services[0].name }?.node : nil
         task.node = eligible.first { $0 === companion } ?? world.scheduler.pick(from: eligible)
         if task.node != nil { task.state = .assigned }

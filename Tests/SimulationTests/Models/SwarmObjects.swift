@@ -1,12 +1,16 @@
 import Estate
 import FoundationEssentials
 
-struct SwarmService {
+final class SwarmService {
     let name: String
     let volume: String?
-    let replicas: Int
-    let constraints: [String]
-    private let parsed: [Constraint]
+    var replicas: Int
+    var labels: [String: String] = [:]
+    var version = 1
+    var constraints: [String] { didSet { parsed = constraints.compactMap { Constraint($0) } } }
+    /// Whether Swarm spreads the tasks evenly, and an update starts a new one before it stops the old one.
+    private(set) var isSpread = false
+    private var parsed: [Constraint]
 
     private init(_ name: String, volume: String? = nil, replicas: Int = 1, constraints: [String]) {
         self.replicas = replicas
@@ -31,19 +35,28 @@ struct SwarmService {
         ]
     }
 
+    /// A service with one task for each host. It is the only one that automatic rebalancing may move.
+    static func movable() -> SwarmService {
+        let service = SwarmService("api", replicas: World.hostNames.count, constraints: [Labels.notLost])
+        service.labels = [Labels.configuration: "1"]
+        service.isSpread = true
+        return service
+    }
+
     var isBackground: Bool { constraints.contains(Labels.notVacated) }
 
     func fits(_ node: SwarmNode) -> Bool {
-        parsed.allSatisfy { $0.isMet(hostname: node.host.name, labels: node.labels) }
+        parsed.allSatisfy { $0.isMet(hostname: node.host.name, id: node.host.name, labels: node.labels) }
     }
 }
 
 final class SwarmNode {
     enum State: String { case ready, unknown, down }
+    enum Availability: String { case active, pause, drain }
 
     unowned let host: SimulatedHost
     var state = State.ready
-    var isPaused = false
+    var availability = Availability.active
     var labels: [String: String] = [:]
     var version = 1
     /// The time at which the leader marks the node as down, unless it hears from it.

@@ -1,5 +1,6 @@
 import Hosts
 import Planning
+import Platform
 import Systems
 
 @testable import Agent
@@ -37,6 +38,18 @@ extension AgentProcess: CommandStandIn {
         case "systemctl" where command.arguments == ["restart", NodePause.unit]:
             host.resumeUnit.restart()
             reply.succeed(.success)
+        case "systemctl" where command.arguments == ["reboot"]:
+            host.packages.reboot()
+            reply.succeed(.success)
+        case "cat" where command == HostReboot.boot: reply.succeed(.printing("\(host.bootID)\n"))
+        case "docker" where command.arguments.starts(with: ["node", "update"]):
+            poll(reply, until: { self.host.runsEngines && self.world.swarm.serves(self.host) }) {
+                DockerAPI(host: self.host).updateNode(command.arguments)
+                reply.succeed(.success)
+            }
+        // Patroni's API has no model, so a primary is not handed over before a reboot, and an election follows.
+        case "curl" where command.arguments.last?.hasSuffix("/patroni") == true:
+            reply.succeed(.failure("Connection refused"))
         // The models have no stalled connections to close and no log to search.
         case "ss", "journalctl": reply.succeed(.success)
         case "sh": call(ScriptCall(command), reply)
@@ -64,6 +77,11 @@ extension AgentProcess: CommandStandIn {
             poll(reply, until: { self.host.mount.access != .hangs }) {
                 reply.succeed(self.host.mount.access == .works ? .success : .failure("Permission denied"))
             }
+        case "look": reply.succeed(host.packages.listing)
+        case "download": reply.succeed(.success)
+        case "install":
+            host.packages.install()
+            host.after(milliseconds: 500...3000) { reply.succeed(.success) }
         default: host.member.run(call, reply)
         }
     }

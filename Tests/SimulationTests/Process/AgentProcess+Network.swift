@@ -12,7 +12,7 @@ import Systems
 
 /// An HTTP request as the models and the peers receive it.
 struct SimulatedRequest {
-    /// The name of a peer's agent, `docker` or `router`.
+    /// The name of a peer's agent, `agent`, `docker` or `router`.
     let server: String
     let isRead: Bool
     let path: String
@@ -41,6 +41,7 @@ extension AgentProcess: Network {
 
     func send(_ request: HTTPClientRequest, within timeout: Duration) async throws -> HTTPClientResponse {
         let request = try await SimulatedRequest(request)
+        if request.server == files.paths.socket { return try await respondOnOwnSocket(to: request) }
         return try await wait { reply in
             world.scheduler.after(timeout) { reply.fail(Wire.Failure.timedOut) }
             let isLocal = request.server == files.paths.docker || request.server == files.paths.router

@@ -8,7 +8,7 @@ import Timeouts
 
 @testable import Agent
 
-/// One run of a real ``AgentCore``. It supplies the agent's clock, network, commands and probes.
+/// One run of a real ``AgentCore`` with its ``AgentParts``. It supplies the agent's clock, network, commands and probes.
 final class AgentProcess: @unchecked Sendable {
     unowned let host: SimulatedHost
     unowned let world: World
@@ -40,13 +40,17 @@ final class AgentProcess: @unchecked Sendable {
     }
 
     private func assemble() throws -> [any Service] {
-        let settings = AgentSettings(
+        var settings = AgentSettings(
             estate: "simulated",
             host: host.name,
             address: host.address,
             peers: host.others.map(\.asPeer),
             edgePort: 80
         )
+        if world.hasMaintenance {
+            settings.upgradeWindow = World.upgradeWindow
+            settings.rebalance = World.rebalanceSeconds
+        }
         let core = try AgentCore(
             settings: settings,
             paths: files.paths,
@@ -59,17 +63,16 @@ final class AgentProcess: @unchecked Sendable {
                 postgresMember: self
             )
         )
+        let all = AgentParts(core).all
+        let parts = try SimulatedParts.running(among: all)
         let router = Router()
-        router.add(middleware: PeerAllowlist(parts: core.parts))
+        router.add(middleware: PeerAllowlist(parts: all))
         core.swarmHandlers.add(to: router)
-        for part in core.parts { part.addRoutes(to: router, isForPeers: true) }
+        for part in parts { part.addRoutes(to: router, isForPeers: true) }
         self.core = core
         responder = router.buildResponder()
         world.journals.append(core.context.journal)
-        // These three open a real socket or measure real directories. The Docker model calls the driver directly.
-        return (core.watchers + core.parts.flatMap(\.services) + [core.postgres.elections]).filter {
-            !($0 is PluginListener || $0 is VolumeMeter || $0 is VolumeMaintenance)
-        }
+        return core.watchers + SimulatedParts.services(of: parts)
     }
 
     private func run(_ service: any Service) {
