@@ -127,9 +127,10 @@ final class FakeEstate: HostAccess {
     func run(_ command: Command, on host: String) async throws -> CommandResult {
         try hear("\(command) \(command.input ?? "")", on: host) { state in
             switch command.executable {
-            case "cat": CommandResult(status: 0, output: "boot\(state.boots[host] ?? 1)")
+            case "cat" where command == HostReboot.boot:
+                CommandResult(status: 0, output: "boot\(state.boots[host] ?? 1)")
             case _ where command.arguments.contains("trivet-restores"): state.lastRestore(command, on: host)
-            case "systemctl": state.reboot(host)
+            case "systemctl" where command == HostReboot.reboot: state.reboot(host)
             case _ where command.input?.contains("RENAME TABLE") == true: state.exchangeTables(command.input ?? "")
             case _ where command.input?.contains("SELECT why") == true:
                 CommandResult(status: 0, output: state.swapObstacle)
@@ -151,8 +152,8 @@ final class FakeEstate: HostAccess {
                     status: 0,
                     output: String(decoding: try StatusCoding.encoder().encode(state.backups), as: UTF8.self)
                 )
-            case "docker": docker(command.arguments, host, &state)
-            default: CommandResult(status: 0)
+            case "docker": docker(command, host, &state)
+            default: Self.respondWithoutEffect(to: command)
             }
         }
     }
@@ -293,7 +294,8 @@ extension FakeEstate {
         )
     }
 
-    private func docker(_ words: [String], _ host: String, _ state: inout State) -> CommandResult {
+    private func docker(_ command: Command, _ host: String, _ state: inout State) -> CommandResult {
+        let words = command.arguments
         let last = words.last ?? ""
         let output: [String]
         switch words.prefix(2) {
@@ -319,7 +321,7 @@ extension FakeEstate {
             }
             state.services[last]?.generation += 1
             output = []
-        default: output = []
+        default: return Self.respondWithoutEffect(to: command)
         }
         return CommandResult(status: 0, output: output.joined(separator: "\n"))
     }

@@ -1,0 +1,9 @@
+import Planning
+import Testing
+
+@Suite struct FakeEstateTests {
+    @Test(arguments: ["rm", "cat", "systemctl", "docker"])
+    func `an unknown command fails the test, even if the workflow ignores errors`(program: String) async {
+        await withKnownIssue { _ = try? await FakeEstate().run(Command(program, ["unknown"]), on: "a") }
+    }
+}
