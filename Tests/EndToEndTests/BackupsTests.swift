@@ -9,24 +9,7 @@ extension EndToEnd.Backups {
     {
         let lab = try await Labs.shared.weather()
         try await Vault.beside(lab) { vault in
-            try await lab.restoring {
-                try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
-                try await lab.trivet("backup", "init", "--yes").expect(0)
-                try await lab.trivet("backup", "run").expect(0).says("saved:")
-
-                try await lab.trivet("restore", "blog", "--as", "blog_copy", "--yes").expect(0)
-                #expect(try await lab.ask("SELECT MIN(user_login) FROM blog_copy.wp_users", on: "osprey") == "admin")
-                try await lab.say("DROP DATABASE blog_copy", on: "merlin")
-                try await lab.trivet("restore", "site_readings", "--as", "readings_copy", "--yes").expect(0)
-                try await lab.on("osprey", "test -s /srv/trivet/volumes/readings_copy/readings").expect(0)
-                try await lab.trivet("volume", "remove", "readings_copy", "--yes").expect(0)
-
-                let sheet = try await lab.trivet("backup", "sheet").expect(0).lines
-                let line = try #require(sheet.first { $0.contains("AGE-SECRET-KEY-1") })
-                try await lab.trivet("backup", "sheet", "--check", input: "\(line)\n").expect(0).says(
-                    "The recovery line opens"
-                )
-            }
+            try await lab.restoring { try await lab.saveAndRestoreCopies(in: vault) }
         }
     }
 

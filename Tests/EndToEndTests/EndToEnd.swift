@@ -44,6 +44,8 @@ enum EndToEnd {
     @Suite struct Documented {}
     @Suite struct OneHost {}
     @Suite struct MovingIn {}
+    /// Comes last on the shared estate, which keeps PostgreSQL afterwards. That saves the time for removing it.
+    @Suite struct WithPostgres {}
     /// Removes the shared labs. Suites that need several hosts of their own come after it, so that they have the CPU.
     @Suite struct Leaving {}
     @Suite struct DatabaseFailures {}
