@@ -27,6 +27,7 @@ final class MemberWorld: Sendable {
         var holdsUp = false
         var statement: SlowStatement?
         var isRecovering = false
+        var routersConfirm = true
     }
 
     static let cluster = DatabaseCluster(
@@ -67,7 +68,7 @@ final class MemberWorld: Sendable {
                 holdsUp: { self.state.withLock { $0.holdsUp } },
                 statement: { self.state.withLock { $0.statement } },
                 isRecovering: { self.state.withLock { $0.isRecovering } },
-                routersConfirm: { true }
+                routersConfirm: { self.state.withLock { $0.routersConfirm } }
             ),
             founders: FounderRecord(path: directory["founders.json"]),
             journal: journal

@@ -1,3 +1,4 @@
+import Foundation
 import Hosts
 import Planning
 import Systems
@@ -40,6 +41,27 @@ import Testing
 
     @Test func `the data of a member that has begun to join is not set aside`() async throws {
         #expect(try await Self.run(DatabaseCommands.setAside("1"), with: Self.server("activating", galera: "")) == [])
+    }
+
+    @Test(arguments: [(1001.0, true), (1000.0, false)])
+    func `a member restarts the cluster only while its votes hold`(deadline: Double, starts: Bool) async {
+        let standIns = """
+            for name in await_turn note_forks calm rm sed; do eval "$name() { :; }"; done
+            date() { echo 1000; }
+            start_cluster() { echo started; }
+            """
+        let command = DatabaseCommands.recover(noting: [], until: Date(timeIntervalSince1970: deadline))
+        let done: [String] = (try? await Self.run(command, with: standIns)) ?? []
+        #expect(done == (starts ? ["started"] : []))
+    }
+
+    @Test func `the statement that revives a member checks the time and the position of the vote`() async throws {
+        let position = HostDatabase.Position("abc", 9)
+        let command = DatabaseCommands.revive(noting: [], at: position, until: Date(timeIntervalSince1970: 1000))
+        let standIns = "note_forks() { :; }\nanswer() { echo \"$2\"; }\nclient=answer"
+        let statement: String = try await Self.run(command, with: standIns).joined(separator: " ")
+        #expect(statement.contains("IF(UNIX_TIMESTAMP() < 1000 AND "))
+        #expect(statement.contains("'wsrep_last_committed') = '9', 'ON', "))
     }
 
     /// The stop takes 60 of the script's seconds, which pass without any waiting.

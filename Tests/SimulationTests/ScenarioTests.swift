@@ -62,6 +62,22 @@ extension SimulationTests {
         }
     }
 
+    @Test func `no election of PostgreSQL is called while a standby has failed to fence the primary`() async {
+        await expectSafety(
+            seeds: 1...6,
+            Fault(kind: .unreliable, host: 1, duration: .seconds(15)),
+            Fault(kind: .powerCut, host: 0, duration: .seconds(15))
+        )
+    }
+
+    @Test func `a restarted agent lifts the fence that it had put around PostgreSQL's primary`() async {
+        await expectSafety(
+            seeds: 1...1,
+            Fault(kind: .powerCut, host: 0, duration: .seconds(10)),
+            Fault(kind: .agentCrash, host: 1, start: .seconds(8), duration: .seconds(15))
+        )
+    }
+
     @Test func `a history reports a fault whose moment never comes`() async {
         let fault = Fault(kind: .powerCut, host: 0, duration: .seconds(1), moment: .mounting)
         let outcome = await History(seed: 1, storage: .directory, faults: [fault]).run()

@@ -76,6 +76,20 @@ import Testing
         #expect(failure.next?.contains("trivet db recover b") == true)
     }
 
+    @Test(arguments: [true, false])
+    func `no member continues without one that may have restarted the cluster`(wasLast: Bool) {
+        var world = Self.majority
+        world.hosts["a"]?.routersConfirm = true
+        world.hosts["a"]?.founders = ["c"]
+        world.hosts["b"]?.wasLast = wasLast
+        world.leaderless = 10_000
+        guard case .decide(let failure) = world.agents() else {
+            Issue.record("they did not wait")
+            return
+        }
+        #expect(failure.what.contains("c cannot be reached, and may have restarted"))
+    }
+
     @Test func `a second outage does not restart the cluster from a history that it has abandoned`() {
         var world = GaleraWorld(hosts: ["a": .down(243), "b": .down(241), "c": .down(240)])
         world.hosts["b"]?.forks = [.init(from: .init(GaleraWorld.cluster, 238), without: ["a"])]
@@ -114,6 +128,8 @@ import Testing
         second: HostDatabase.View?
     ) {
         var world = GaleraWorld(hosts: ["a": .down(7, view: first), "b": .down(8, view: second)])
+        // Otherwise the rule about unconfirmed commits would refuse too, and hide a wrong count.
+        world.hosts["a"]?.routersConfirm = true
         world.leaderless = 10_000
         for decision in [world.agents(), world.apply()] {
             guard case .decide(let failure) = decision else {

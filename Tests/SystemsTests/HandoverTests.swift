@@ -167,6 +167,23 @@ import Testing
         #expect(seeing.next() == .breakLock(lock))
     }
 
+    @Test func `a lock under this host's name that names no client is never broken`() {
+        var handover = Self.looking(at: Lock(locker: "client.1", cookie: "b", host: "b", client: nil))
+        handover.blocklist()
+        handover.confirmed(blocked: [], mounted: ["b1"])
+        #expect(handover.next() == .refuse(.unconfirmed("b")))
+    }
+
+    @Test func `what was found out about one holder does not count against the next`() {
+        var handover = Self.gone()
+        handover.confirmed(blocked: ["a1"], mounted: [])
+        handover.saw(Self.lock("c", locker: "client.3"))
+        handover.heard(.silent)
+        #expect(handover.next() == .judge("c"))
+        handover.judged(.gone)
+        #expect(handover.next() == .confirm(host: "c"))
+    }
+
     @Test func `a holder that comes back in the middle and takes the lock again is asked, not blocklisted`() {
         var handover = Self.gone()
         handover.confirmed(blocked: ["a1"], mounted: [])

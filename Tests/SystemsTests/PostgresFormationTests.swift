@@ -89,6 +89,31 @@ import Testing
         #expect(decide(try Self.goal(), seen).failure?.what.contains("cannot choose") == true)
     }
 
+    @Test func `no cluster is founded beside data on a host that is no member`() throws {
+        var seen = empty
+        seen.hosts["h3"]?.dataVersion = 17
+        let decision = decide(try Self.goal("members: 1, "), seen)
+        #expect(decision.actions.isEmpty && decision.failure?.what.contains("cannot choose") == true)
+    }
+
+    @Test func `nothing changes while etcd has two clusters or no quorum`() throws {
+        let goal = try Self.goal()
+        var split = Self.formed(goal)
+        split.hosts["h3"]?.etcd = EtcdClient.Identity(cluster: "2", member: "id-h3")
+        #expect(decide(goal, split).failure?.what == "the hosts run two different clusters of etcd")
+        var silent = Self.formed(goal)
+        silent.etcdMembers = nil
+        let decision = decide(goal, silent)
+        #expect(decision.actions.isEmpty && decision.waiting == "etcd to have a quorum")
+    }
+
+    @Test func `a member of three that may not become the primary founds no new cluster`() throws {
+        let goal = try Self.goal()
+        var seen = Self.formed(goal)
+        (seen.witness, seen.candidates) = ("h2", ["h3"])
+        #expect(decide(goal, seen).actions.isEmpty)
+    }
+
     @Test func `a replaced host leaves etcd, joins again and copies the data`() throws {
         let goal = try Self.goal()
         var seen = Self.formed(goal)
@@ -252,5 +277,15 @@ import Testing
         let whileSilent = judge.isStuck(nil, activity: [], hasPrimary: false, now: .seconds(1329))
         let late = isStuck(at: 1330, replay + "05")
         #expect(!early.contains(true) && !whileSilent && late)
+    }
+
+    @Test(arguments: [true, false])
+    func `a member that streams or copies the data is never stuck`(isStreaming: Bool) {
+        var server = PostgresServer(state: isStreaming ? "running" : "creating replica")
+        server.isStreaming = isStreaming
+        var judge = StuckMember()
+        let first = judge.isStuck(server, activity: [], hasPrimary: true, now: .zero)
+        let later = judge.isStuck(server, activity: [], hasPrimary: true, now: .seconds(3600))
+        #expect(!first && !later)
     }
 }

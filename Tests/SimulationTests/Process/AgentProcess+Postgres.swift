@@ -7,9 +7,14 @@ extension AgentProcess: PostgresMemberProbe {
     private var postgres: PatroniModel.Member { world.patroni.members[host.number] }
 
     func fencedAddresses() async throws -> Set<String> { try await locally { [self] in postgres.fenced } }
-    func fence(_ addresses: Set<String>) async throws { try await locally { [self] in postgres.fenced = addresses } }
     func link() async throws -> CalledElection.Link { try await locally { [self] in world.patroni.link(of: host) } }
     func keys() async throws -> PatroniKeys { try await inEtcd { [self] in world.patroni.keys } }
+
+    func fence(_ addresses: Set<String>) async throws {
+        let fails = host.isUnreliable && world.scheduler.chance(percent: 50)
+        try await locally { [self] in if !fails { postgres.fenced = addresses } }
+        if fails { throw Failure(.failed, "nft has failed") }
+    }
 
     func commit(_ transaction: EtcdTransaction) async throws -> Bool {
         try await inEtcd { [self] in world.patroni.commit(transaction) }
