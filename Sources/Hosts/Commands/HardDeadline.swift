@@ -1,4 +1,4 @@
-import Planning
+package import Planning
 import Synchronization
 import Timeouts
 
@@ -9,7 +9,7 @@ import Timeouts
 ///
 /// `grace` is the time that `body` gets to stop after cancellation. `isExtended` is called at each deadline, and
 /// returns true to allow another `seconds`.
-func withHardDeadline<Value: Sendable>(
+package func withHardDeadline<Value: Sendable>(
     seconds: Double,
     grace: Duration = .seconds(3),
     _ body: @escaping @Sendable () async throws -> Value,

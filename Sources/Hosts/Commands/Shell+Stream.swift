@@ -9,7 +9,7 @@ extension Shell {
     package struct Input: Sendable {
         fileprivate let writer: StandardInputWriter
 
-        /// Throws if the command has exited. Let that error end the body of ``write(to:onOutput:onError:_:)``.
+        /// Throws if the command has exited. Let that error end the body of ``Shell/write``.
         package func write(_ bytes: [UInt8]) async throws {
             guard (try? await writer.write(bytes)) == bytes.count else { throw ClosedInput() }
         }
@@ -47,12 +47,14 @@ extension Shell {
         return status(of: result.terminationStatus)
     }
 
-    /// Runs a command while `body` writes its input. If `body` throws, the command sees the end of its input, so it must
-    /// be able to recognise an incomplete one.
+    /// Runs a command while `body` writes its input.
     ///
+    /// - Parameter killsOnError: whether the command is killed if `body` throws. Otherwise it sees the end of its input,
+    ///   so it must be able to recognise an incomplete one.
     /// - Returns: the exit status, or 128 + n after signal n.
     package static func write(
         to command: Command,
+        killsOnError: Bool = false,
         onOutput: @escaping @Sendable (String) -> Void,
         onError: @escaping @Sendable (String) -> Void,
         _ body: (Input) async throws -> Void
@@ -72,6 +74,9 @@ extension Shell {
             async let output: Void = passLines(of: process.standardOutput, to: onOutput)
             async let errors: Void = passLines(of: process.standardError, to: onError)
             let writing = await Result.of { try await body(Input(writer: process.standardInputWriter)) }
+            if killsOnError, case .failure(let error) = writing, Task.isCancelled || !(error is ClosedInput) {
+                try? process.send(signal: .kill)
+            }
             try? await process.standardInputWriter.finish()
             _ = try await (output, errors)
             return writing
