@@ -5,6 +5,8 @@ import Systems
 import TestSupport
 import Testing
 
+@testable import DataStores
+
 /// Dumps and loads with a real MariaDB.
 @Suite(
     .enabled(if: ScratchServer.isPossible, "needs root and MariaDB, which scripts/prepare installs"),
@@ -32,14 +34,15 @@ struct BrokenViewTests {
             #expect(dump.output.contains("-- The view report was left out. Its definition: select "))
             #expect(try await server.query("SELECT @@global.net_write_timeout") == ["60"])
 
-            let restore = try await server.restore(dump.output)
-            #expect(restore.status == 0)
-            #expect(restore.errors.hasPrefix("warning: the trigger fill was not restored"))
+            let warnings = try await server.restore(dump.output)
+            #expect(warnings.hasPrefix("warning: the trigger fill was not restored"))
             #expect(try await server.query("SELECT page FROM copy.pages") == ["home"])
 
-            let damaged = try await server.restore(dump.output + "INSERT INTO missing VALUES (1); DO 0;")
-            #expect(damaged.status == 1)
-            #expect(damaged.errors.contains("ERROR 1146"))
+            let damaged = await #expect(throws: JobFailure.self) {
+                try await server.restore(dump.output + "INSERT INTO missing VALUES (1); DO 0;")
+            }
+            #expect(damaged?.status == 1)
+            #expect(damaged?.words.contains("ERROR 1146") == true)
         }
     }
 }
@@ -76,8 +79,12 @@ private struct ScratchServer {
         try await Shell.check(Command("mariadb", login + ["--skip-column-names"], input: statements)).lines
     }
 
-    func restore(_ dump: String) async throws -> CommandResult {
-        let script = DatabaseLoad.backupScript(into: Command("mariadb", login + ["copy"]))
-        return try await Shell.run(Command("sh", ["-c", script], input: dump + DatabaseLoad.mark))
+    /// Returns the log.
+    func restore(_ dump: String) async throws -> String {
+        let lines = CollectedLines()
+        try await MariaDBServer(socket: socket).restore(into: "copy", log: JobLog { lines.add($0) }) {
+            try await $0.write(Array(dump.utf8))
+        }
+        return lines.text
     }
 }

@@ -64,6 +64,13 @@ extension EndToEnd.DatabaseFailures {
         let dump = try await lab.succeed("db", "dump", "forum").output
         try await lab.succeed("db", "load", "forum", "--yes", "--root", input: dump)
         #expect(try await lab.shell(history).output == before)
+        // Only the temporary server has no network.
+        let failing = """
+            DROP TABLE prices; CREATE TABLE prices (id INT PRIMARY KEY);
+            EXECUTE IMMEDIATE IF(@@skip_networking, 'DO 0', 'SELEC 1');
+            """
+        try await lab.trivet("db", "load", "forum", "--yes", input: failing).expect(1).says("that it dropped are back")
+        #expect(try await lab.shell(history).output == before)
         try await lab.say("DROP TABLE shop.t, forum.prices; DROP DATABASE shop", on: "kestrel")
     }
 

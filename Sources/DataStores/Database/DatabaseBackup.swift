@@ -16,10 +16,12 @@ struct DatabaseBackup {
 
     /// Loads the dump, and returns the names of the broken views that it has left out.
     @discardableResult
-    func load(into database: String, on server: MariaDBServer, settingPosition: Bool = false) async throws -> [String] {
+    func load(into database: String, on server: MariaDBServer, settingPosition: Bool = false, log: JobLog? = nil)
+        async throws -> [String]
+    {
         var filter = DatabaseBackupFilter(database: origin, setsPosition: settingPosition)
         var progress = ByteProgress(repository.log, verb: "loaded", total: try await size())
-        try await server.load(into: database) { input in
+        try await server.restore(into: database, log: log ?? repository.log) { input in
             try await repository.read(file, of: backup) { bytes in
                 try await input.write(filter.read(bytes))
                 progress.add(bytes.count)

@@ -1,5 +1,5 @@
 package import Planning
-package import Systems
+import Systems
 
 /// Replaces the tables of one database with those of another.
 package struct DatabaseReplacer: Sendable {

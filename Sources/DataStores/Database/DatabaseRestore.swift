@@ -11,9 +11,7 @@ struct DatabaseRestore {
     let context: JobContext
 
     private var origin: String { restore.item.name }
-    private var live: MariaDBServer {
-        MariaDBServer(socket: context.places.databaseSocket, log: context.log, isLive: true)
-    }
+    private var live: MariaDBServer { MariaDBServer(socket: context.places.databaseSocket, isLive: true) }
     private var backup: DatabaseBackup {
         DatabaseBackup(
             origin: origin,
@@ -101,7 +99,7 @@ struct DatabaseRestore {
         // The detour can take hours, in which an application may have created its tables.
         try await clearTarget()
         try await createTarget {
-            try await live.load(into: restore.into) { input in
+            try await live.restore(into: restore.into, log: context.log) { input in
                 var filter = DatabaseBackupFilter(database: origin)
                 var progress = ByteProgress(context.log, verb: "copied to the database servers", total: size)
                 let status = try await Shell.read(from: dump, onError: context.log.say) { bytes in
@@ -124,6 +122,8 @@ struct DatabaseRestore {
         guard try await server.number(matches) > 0 else {
             throw JobFailure(BackupCommands.Status.missing, "the backup has no table \(table.visible)")
         }
-        return DatabaseDump.command(table: table, of: origin, socket: server.socket)
+        // Routines and events belong to the whole database.
+        let options = ["--skip-routines", "--skip-events"]
+        return DatabaseDump.command([table], of: origin, socket: server.socket, options: options)
     }
 }

@@ -29,7 +29,7 @@ struct DatabaseRestoreTest {
                 // The database keeps its name, because a column's default names its sequence with the database.
                 let name = Quote.sqlName(item.name)
                 try await server.query("CREATE DATABASE \(name) CHARACTER SET utf8mb4")
-                try await backup.load(into: item.name, on: MariaDBServer(socket: server.socket, log: quietLog))
+                try await backup.load(into: item.name, on: server, log: quietLog)
                 let rows = try await server.number("USE \(name);\n\(Self.rowCount)")
                 try context.log.confirm(rows: rows, previous: previous)
             }

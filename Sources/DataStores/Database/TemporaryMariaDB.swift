@@ -1,29 +1,40 @@
 import Escaping
 import Hosts
-import Planning
+package import Planning
 import Synchronization
 import Timeouts
 
-/// A MariaDB server without networking, for restore tests and for the intermediate data of a restore.
-struct TemporaryMariaDB {
-    private let context: JobContext
+/// A MariaDB server whose data is thrown away, for the trial of a load, restores, restore tests and rehearsals.
+package struct TemporaryMariaDB: Sendable {
+    private let directory: String
     /// The owner of the real server's files. Whatever touches this server's files must run as that user too, who could
     /// have put symbolic links among them.
-    let owner: FileStatus
-    private var directory: String { context.places.scratch }
+    private let owner: FileStatus
     var files: String { "\(directory)/data" }
-    private var basics: [String] { ["--no-defaults", "--user=\(owner.owner)", "--datadir=\(files)"] }
+    private var basics: [String] {
+        [
+            "--no-defaults", "--user=\(owner.owner)", "--datadir=\(files)", "--tmpdir=\(directory)",
+            "--skip-name-resolve",
+        ]
+    }
+    private var server: MariaDBServer { MariaDBServer(socket: "\(directory)/socket") }
 
-    /// Creates the server's files, runs `body` and deletes them.
+    /// - Parameter path: the real server's socket or data directory.
+    package init(in directory: String, ownedLike path: String) throws {
+        guard let owner = FileStatus(HostFile.followed(path)) else {
+            throw JobFailure("this host has no database server")
+        }
+        self.directory = directory
+        self.owner = owner
+    }
+
+    /// Runs `body` with the files of a server for a backup job.
     ///
     /// - Parameter bytes: the free space that the server needs.
     static func with(room bytes: Int, in context: JobContext, _ body: (TemporaryMariaDB) async throws -> Void)
         async throws
     {
-        guard let owner = FileStatus(HostFile.followed(context.places.databaseFiles)) else {
-            throw JobFailure("this host has no database server")
-        }
-        let temporary = TemporaryMariaDB(context: context, owner: owner)
+        let temporary = try TemporaryMariaDB(in: context.places.scratch, ownedLike: context.places.databaseFiles)
         try await context.withDirectory(temporary.directory) {
             try context.requireRoom(bytes, in: temporary.directory)
             try await temporary.install()
@@ -31,23 +42,33 @@ struct TemporaryMariaDB {
         }
     }
 
+    /// Creates the server's files. Only the system's root can log in as its root.
+    package func install() async throws {
+        try HostFile.makeDirectory(directory, mode: 0o700)
+        try HostFile.setOwnership(directory, mode: "0700", owner: owner.owner, group: owner.group)
+        try await Shell.check(Command("mariadb-install-db", basics + ["--skip-test-db", "--force"], timeout: 3600))
+    }
+
+    /// The server's command. It has no network and accepts any table, unless `options` say otherwise. Events are off,
+    /// because a loaded one must not change the data.
+    package func command(options: [String]) -> Command {
+        let settings = [
+            "--socket=\(server.socket)", "--pid-file=\(directory)/pid", "--skip-networking", "--skip-log-bin",
+            "--event-scheduler=OFF", "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
+            "--max-allowed-packet=256M", "--net-write-timeout=86400", "--innodb-strict-mode=OFF",
+            // SQL must not reach the real server's files, with INTO OUTFILE or a table's DATA DIRECTORY.
+            "--secure-file-priv=\(directory)", "--skip-symbolic-links",
+        ]
+        return Command("/usr/sbin/mariadbd", basics + settings + options)
+    }
+
     func asOwner(_ words: [String]) -> Command {
         Command("setpriv", ["--reuid=\(owner.owner)", "--regid=\(owner.group)", "--clear-groups"] + words)
     }
 
-    /// Runs the server for as long as `body` runs. Events are off, because a restored one must not change the data.
+    /// Runs the server for as long as `body` runs.
     func serve(options: [String] = [], _ body: (MariaDBServer) async throws -> Void) async throws {
-        let server = MariaDBServer(socket: "\(directory)/socket", log: context.log)
-        let settings = [
-            "--socket=\(server.socket)", "--pid-file=\(directory)/pid", "--tmpdir=\(directory)", "--skip-networking",
-            "--skip-log-bin", "--event-scheduler=OFF", "--innodb-flush-log-at-trx-commit=0",
-            "--max-allowed-packet=256M", "--net-write-timeout=86400",
-            // A backup must not reach the real server's files, with INTO OUTFILE or a table's DATA DIRECTORY.
-            "--secure-file-priv=\(directory)", "--skip-symbolic-links",
-            // The real server may accept tables that the default refuses.
-            "--innodb-strict-mode=OFF",
-        ]
-        let process = ServerProcess(Command("mariadbd", basics + settings + options))
+        let process = ServerProcess(command(options: options))
         try await withCleanup {
             while (try? await server.query("DO 0")) == nil {
                 if let errors = process.errorsIfEnded {
@@ -59,14 +80,6 @@ struct TemporaryMariaDB {
         } cleanup: {
             await process.kill()
         }
-    }
-
-    private func install() async throws {
-        try HostFile.setOwnership(directory, mode: "0700", owner: owner.owner, group: owner.group)
-        let options = [
-            "--tmpdir=\(directory)", "--auth-root-authentication-method=normal", "--skip-test-db", "--force",
-        ]
-        try await Shell.check(Command("mariadb-install-db", basics + options, timeout: 3600))
     }
 }
 

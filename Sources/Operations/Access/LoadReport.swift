@@ -6,18 +6,11 @@ import Systems
 /// Reads a file or a pipe in chunks, and can be interrupted.
 struct LoadInput: Sendable {
     let descriptor: Int32
-    /// The marker that is sent after the last byte of the input.
-    let end: String
-    private let isOver = OneTimeFlag()
 
-    init(descriptor: Int32, end: String) {
-        self.descriptor = descriptor
-        self.end = end
-    }
-
-    /// Returns the next chunk, or nil at the end. After an interruption, it returns nil without the end marker.
-    func next(_ report: LoadReport, stopping: () -> Bool) async -> [UInt8]? {
-        while !stopping(), !Task.isCancelled, !isOver.isDone {
+    /// Returns the next chunk, or nil at the end. It throws after an interruption or an error, so that a part of the
+    /// input never passes for all of it.
+    func next(_ report: LoadReport, stopping: () -> Bool) async throws -> [UInt8]? {
+        while !stopping(), !Task.isCancelled {
             guard isReady() else { continue }
             var piece = [UInt8](repeating: 0, count: 256 << 10)
             let count = unsafe Glibc.read(descriptor, &piece, piece.count)
@@ -26,13 +19,10 @@ struct LoadInput: Sendable {
                 report.add(count)
                 return piece
             }
-            guard count == 0 || errno == EINTR else { return nil }
-            if count == 0 {
-                isOver.set()
-                return Array(end.utf8)
-            }
+            if count == 0 { return nil }
+            guard errno == EINTR else { break }
         }
-        return nil
+        throw CancellationError()
     }
 
     /// Whether input is available. It waits only 200 ms, so that Ctrl-C is noticed quickly.
@@ -49,11 +39,10 @@ final class OneTimeFlag: Sendable {
     func set() { done.store(true, ordering: .relaxed) }
 }
 
-/// Shows the progress of a data transfer, and keeps its warnings and last error lines.
+/// Shows the progress of a data transfer, and keeps its last error lines.
 final class LoadReport: Sendable {
     private struct State {
         var bytes = 0
-        var warnings: [String] = []
         var words: [String] = []
     }
     private let total: Int?
@@ -66,9 +55,7 @@ final class LoadReport: Sendable {
         self.line = line
     }
 
-    var words: String { state.withLock { ($0.warnings + $0.words).joined(separator: "\n") } }
-
-    var warnings: [String] { state.withLock { $0.warnings } }
+    var words: String { state.withLock { $0.words.joined(separator: "\n") } }
 
     var summary: String {
         let bytes = state.withLock { $0.bytes }
@@ -84,13 +71,7 @@ final class LoadReport: Sendable {
     func read(_ line: String) {
         if let bytes = LoadProgress.copied(line) { return show { _ in bytes } }
         guard !line.hasSuffix(" records in"), !line.hasSuffix(" records out") else { return }
-        state.withLock { state in
-            if line.hasPrefix(BackupRecord.warningPrefix), state.warnings.count < 1000 {
-                state.warnings.append(line)
-            } else {
-                state.words = Array((state.words + [line]).suffix(8))
-            }
-        }
+        state.withLock { $0.words = Array(($0.words + [line]).suffix(8)) }
     }
 
     private func show(_ change: (Int) -> Int) {

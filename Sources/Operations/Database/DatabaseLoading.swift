@@ -1,116 +1,121 @@
+import DataStores
 package import Estate
 import Hosts
 import Planning
-import Synchronization
 package import Systems
-import Workspace
 
-/// Loads SQL into a database from a file or from another server.
-package struct DatabaseLoading: Workflow {
+/// The step of `trivet db load` for MariaDB. It prepares with a trial on a copy, and exchanges by running the SQL.
+package struct DatabaseLoading: Sendable {
     package enum Source: Sendable {
         /// An open file descriptor, with its size if known, its compression format and its name for messages.
         case file(Int32, total: Int?, form: DatabaseLoad.Form, name: String)
         case server(DatabaseSource, password: Secret)
     }
 
-    package let context: OperationContext
-    let database: String
+    private let load: MariaDBLoad
     /// The host on which the MariaDB client runs.
-    let host: Host
-    let client: Command
-    let source: Source
-    let stage: StagedLoad
+    private let host: Host
+    private let source: Source
     /// Whether the SQL runs while it arrives, without a trial.
-    let isDirect: Bool
+    private let isDirect: Bool
+    /// Whether the host may have stored SQL that no commit has taken over.
+    private var isStaged = false
+    /// Whether the latest job has failed before it could change the database.
+    private var isUntouched = false
+    private var report: LoadReport?
 
-    func run() async throws {
-        let interrupts = dialogue.catchInterrupts()
-        let report = LoadReport(total: total, line: dialogue.makeProgressLine())
-        let pieces = input(report, interrupts)
-        guard !isDirect else {
-            try await perform(.direct, directScript, report, interrupts, pieces: pieces)
-            return announce(report)
-        }
-        let status = try await perform(.receiving, receivingScript, report, interrupts, pieces: pieces)
-        guard status != StagedLoad.Status.empty else {
-            return say("warning: \(name) has no SQL statement, so nothing was loaded into \(database)")
-        }
-        say("checking the SQL before it changes \(database)")
-        try await perform(.trial, stage.trial, report, interrupts)
-        say("loading; from now on, the host continues even if this command is interrupted")
-        let commit = stage.committing(with: unicodeClient)
-        let outcome = try await perform(.commit(previousData: stage.previousData), commit, report, interrupts)
-        announce(report)
-        if outcome == StagedLoad.Status.kept {
-            say("the previous data stays in \(stage.previousData) on \(host.name)")
+    init(_ load: MariaDBLoad, of source: Source, on host: Host, isDirect: Bool) {
+        self.load = load
+        self.host = host
+        self.source = source
+        self.isDirect = isDirect
+    }
+
+    func plan(isAgreed: Bool) -> SwapPlan {
+        SwapPlan(
+            subject: load.database,
+            command: "trivet db load",
+            question: isAgreed ? nil : "The dump will replace tables of the same names in \(load.database). Load it?",
+            refusal: "nothing was loaded",
+            steps: [self]
+        )
+    }
+}
+
+extension DatabaseLoading: SwapStep {
+    mutating func prepare(via access: SwapAccess) async throws {
+        guard !isDirect else { return }
+        isStaged = true
+        let reply = try await perform(.prepare(jobSource), via: access).get()
+        guard reply.isEmpty else { return }
+        isStaged = false
+        access.say("warning: \(name) has no SQL statement, so nothing was loaded into \(load.database)")
+    }
+
+    mutating func exchange(via access: SwapAccess) async throws -> SwapResult {
+        guard isDirect || isStaged else { return .unchanged(after: nil) }
+        isStaged = false
+        if !isDirect { access.say("loading; from now on, the host continues even if this command is interrupted") }
+        switch await perform(isDirect ? .direct(jobSource) : .commit, via: access) {
+        case .success(let reply):
+            var lines = ["loaded \(name) into \(load.database): \(report?.summary ?? "")"] + reply.warnings
+            if reply.keepsPreviousData {
+                lines.append("the previous data stays in \(load.previousData) on \(host.name)")
+            }
+            return .changed(lines.joined(separator: "\n"))
+        case .failure(let failure):
+            return isUntouched ? .unchanged(after: failure) : .unknown(after: failure)
         }
     }
 
-    /// Reports a successful load, and what the SQL has removed or changed besides. Warnings about the dumps that save
-    /// the previous data are left out, because they do not describe the result.
-    private func announce(_ report: LoadReport) {
-        say("loaded \(name) into \(database): \(report.summary)")
-        for warning in report.warnings where warning.hasPrefix("warning: the SQL ") { say(warning) }
+    /// If this fails, the next load into the database removes the files.
+    func discard(via access: SwapAccess) async {
+        guard isStaged else { return }
+        _ = try? await access.runJob(load, on: host, ifLost: Failure(.unreachable, "the connection was lost"))
     }
 
-    /// Runs a step, and returns its exit status unless that is an error.
-    @discardableResult
-    private func perform(
-        _ step: LoadStep,
-        _ script: String,
-        _ report: LoadReport,
-        _ interrupts: any Interruption,
-        pieces: @escaping @Sendable () async -> [UInt8]? = { nil }
-    ) async throws -> Int32 {
-        let command = workspace.connector.command(for: host, script: script)
-        let status = try await programs.feed(command, pieces: pieces) { report.read($0) }
-        report.line.finish()
-        let subject = LoadStep.Subject(source: name, database: database, progress: report.summary)
-        if interrupts.stopping, step.isHarmless {
-            // If this fails, the next load into the database removes the files.
-            _ = try? await programs.run(workspace.connector.command(for: host, script: stage.discarding))
-            throw step.interruption(of: subject)
+    /// Runs the job, and turns its error into one that says what state the database is in.
+    private mutating func perform(_ action: MariaDBLoad.Action, via access: SwapAccess) async
+        -> Result<MariaDBLoad.Reply, Failure>
+    {
+        let report = self.report ?? LoadReport(total: total, line: access.dialogue.makeProgressLine())
+        self.report = report
+        defer { report.line.finish() }
+        var job = load
+        job.action = action
+        do {
+            return .success(try await run(job, report: report, via: access))
+        } catch {
+            let messages = LoadMessages(job: job, source: name, progress: report.summary)
+            isUntouched = messages.isUntouched(after: error)
+            let failure = messages.failure(for: error, isInterrupted: access.isStopping)
+            return .failure(failure.kind == .invalid ? failure : failure.on(host.name))
         }
-        guard ![0, StagedLoad.Status.empty, StagedLoad.Status.kept].contains(status) else { return status }
-        var failure = interrupts.stopping ? step.interruption(of: subject) : step.failure(status, of: subject)
-        if !report.words.isEmpty { failure.words = report.words }
-        throw failure.kind == .invalid ? failure : failure.on(host.name)
     }
 
-    private func input(_ report: LoadReport, _ interrupts: any Interruption) -> @Sendable () async -> [UInt8]? {
-        switch source {
-        case .file(let descriptor, _, let form, _):
-            let input = LoadInput(descriptor: descriptor, end: form == .plain ? DatabaseLoad.mark : "")
-            return { await input.next(report, stopping: { interrupts.stopping }) }
-        case .server(_, let password):
-            let line = Mutex<[UInt8]?>(Array("\(password.reveal())\n".utf8))
-            return {
-                if let line = line.withLock({ $0.take() }) { return line }
-                // Keep standard input open, because closing it cancels the load.
-                while !interrupts.stopping, (try? await Task.sleep(for: .milliseconds(200))) != nil {}
-                return nil
+    private func run(_ job: MariaDBLoad, report: LoadReport, via access: SwapAccess) async throws -> MariaDBLoad.Reply {
+        let stopping: @Sendable () -> Bool = { access.isStopping }
+        var data: @Sendable () async throws -> [UInt8]? = { nil }
+        if case .file(let descriptor, _, _, _) = source, job.action.readsSource {
+            let input = LoadInput(descriptor: descriptor)
+            data = { try await input.next(report, stopping: stopping) }
+        }
+        let onEvent: @Sendable (MariaDBLoad.Event) -> Void = { event in
+            switch event {
+            case .received(let bytes): report.add(bytes)
+            case .trialBegan:
+                report.line.finish()
+                access.say("checking the SQL before it changes \(job.database)")
             }
         }
+        let lost = Failure(.unreachable, "the connection was lost")
+        return try await access.runJob(job, on: host, data: data, stopping: stopping, ifLost: lost, onEvent: onEvent)
     }
 
-    /// The client would otherwise take the character set of SQL without `SET NAMES` from the host's locale.
-    private var unicodeClient: Command {
-        var command = client
-        command.arguments.append("--default-character-set=utf8mb4")
-        return command
-    }
-
-    private var directScript: String {
+    private var jobSource: MariaDBLoad.Source {
         switch source {
-        case .file(_, _, let form, _): stage.loadingDirectly(form, with: unicodeClient)
-        case .server(let server, _): stage.loadingDirectly(from: server, with: unicodeClient)
-        }
-    }
-
-    private var receivingScript: String {
-        switch source {
-        case .file(_, _, let form, _): stage.receiving(form)
-        case .server(let server, _): stage.receiving(from: server)
+        case .file(_, _, let form, _): .input(form)
+        case .server(let server, let password): .server(server, password: password.reveal())
         }
     }
 
@@ -138,28 +143,14 @@ extension DatabaseClient {
         async throws
     {
         let host = try server(try await status())
-        try dialogue.agree(
-            "The dump will replace tables of the same names in \(database). Load it?",
-            otherwise: "nothing was loaded",
-            unless: isAgreed
-        )
-        let login = asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database)
-        // These options keep a dump from making the client run a program or read a file on the host.
-        let client = Command(
-            "mariadb",
-            login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", database]
-        )
-        let owner = spec.databases.first { $0.name == database }?.owner.name ?? database
-        let stage = StagedLoad(database: database, owner: owner, asRoot: asRoot)
-        try await DatabaseLoading(
-            context: context,
+        let load = MariaDBLoad(
             database: database,
-            host: host,
-            client: client,
-            source: source,
-            stage: stage,
-            isDirect: isDirect
+            owner: spec.databases.first { $0.name == database }?.owner.name ?? database,
+            login: asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database),
+            asRoot: asRoot
         )
-        .run()
+        try await DatabaseLoading(load, of: source, on: host, isDirect: isDirect).plan(isAgreed: isAgreed).run(
+            in: context
+        )
     }
 }

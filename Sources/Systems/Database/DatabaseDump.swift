@@ -1,23 +1,50 @@
 package import Planning
 
-/// Dumps a database from the host's own MariaDB. Broken views are skipped, each with a warning on standard error.
-/// System-versioned tables keep their history.
+/// Builds the commands that dump a MariaDB database. System-versioned tables keep their history.
 package enum DatabaseDump {
-    /// The name of the shell function in `dump.sh` that makes the dump.
+    /// The name of the shell function in `dump.sh` that dumps a server on this host.
     static let function = "dump_database"
 
+    /// The `mariadb-dump` options for a consistent dump that includes routines, triggers and events, without locking.
+    /// The load must not lock either, because it could then not use the sequence in a column's default.
+    private static let common = [
+        "--single-transaction", "--skip-lock-tables", "--quick", "--routines", "--triggers", "--events", "--hex-blob",
+        "--max-allowed-packet=256M", "--skip-add-locks",
+    ]
+
+    /// Dumps a database on this host. Broken views are skipped, each with a warning on standard error.
     package static func command(_ database: String, socket: String = DatabaseNames.socket) -> Command {
         ShellFile(PackageResources.dump_sh).call(function, arguments(database, socket: socket), shell: ["bash"])
     }
 
-    /// Dumps one table with its triggers. Routines and events belong to the whole database, and are left out.
-    package static func command(table: String, of database: String, socket: String) -> Command {
-        let words = arguments(database, socket: socket, options: ["--skip-routines", "--skip-events"]) + [table]
-        return ShellFile(PackageResources.dump_sh).call(function, words, shell: ["bash"])
+    /// Dumps the named tables or views of a database on this host, or all if none is named.
+    package static func command(_ names: [String], of database: String, socket: String, options: [String]) -> Command {
+        command(database, at: ["--user=root", "--socket=\(socket)"], options: options, names: names)
+    }
+
+    /// Dumps the database of another server.
+    package static func command(from source: DatabaseSource, password: String) -> Command {
+        let security =
+            switch source.security {
+            case .offered: "--disable-ssl-verify-server-cert"
+            case .verified: "--ssl-verify-server-cert"
+            case .off: "--skip-ssl"
+            }
+        let place = ["--host=\(source.host)", "--port=\(source.port)", "--user=\(source.user)", "--protocol=tcp"]
+        var dump = command(source.database, at: place + [security], options: [], names: [])
+        dump.environment = ["MYSQL_PWD": password]
+        return dump
     }
 
     static func arguments(_ database: String, socket: String = DatabaseNames.socket, options: [String] = []) -> [String]
     {
-        [socket, database] + DatabaseLoad.dumping + options + ["--", database]
+        [socket, database] + common + options + ["--", database]
+    }
+
+    private static func command(_ database: String, at login: [String], options: [String], names: [String]) -> Command {
+        var words = [database, "\(login.count)"] + login
+        words += common + options
+        words += ["--", database] + names
+        return ShellFile(PackageResources.dump_sh).call("dump_server", words, shell: ["bash"])
     }
 }

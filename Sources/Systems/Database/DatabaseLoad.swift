@@ -1,11 +1,10 @@
 import Estate
-package import Planning
+import Planning
 
-/// Builds the scripts that load SQL into a database on a host. If the input is truncated, the script kills the MariaDB
-/// client before it sees the end of input, because it would otherwise run an incomplete statement.
+/// Describes the input of `trivet db load` for MariaDB.
 package enum DatabaseLoad {
     /// The compression format of the SQL input.
-    package enum Form: String, Sendable, CaseIterable {
+    package enum Form: String, Sendable, CaseIterable, Codable {
         case plain
         case gzip = "gz"
         case zstd = "zst"
@@ -15,57 +14,6 @@ package enum DatabaseLoad {
             self = Self.allCases.first { file.hasSuffix(".\($0.rawValue)") } ?? .plain
         }
     }
-
-    /// The marker that shows that plain SQL arrived completely. Compressed formats detect truncation themselves.
-    package static let mark = "\n-- all of it: trivet db load\n"
-
-    /// The exit statuses of the load script. Any other status comes from the MariaDB client.
-    package enum Status {
-        /// The input ended early.
-        package static let cutOff: Int32 = 90
-        /// The dump of the source server failed before it was complete.
-        package static let noSource: Int32 = 91
-        /// The input could not be decompressed.
-        package static let damaged: Int32 = 92
-        /// The decompression program is not installed.
-        package static let noProgram: Int32 = 98
-    }
-
-    /// Loads a backup. A view or a trigger that refers to something missing is skipped with a warning.
-    package static func backupScript(into client: Command) -> String {
-        script(reading: "plain", into: client, ["MARK": mark, "IS_BACKUP": "yes"])
-    }
-
-    /// - Parameters:
-    ///   - source: the function of `load.sh` that reads the SQL.
-    ///   - client: the MariaDB client command, including its login options.
-    static func script(
-        reading source: String,
-        into client: Command,
-        _ values: KeyValuePairs<String, String>
-    ) -> String {
-        // The script needs bash for `pipefail`.
-        let arguments = [source, client.executable] + client.arguments
-        return "exec \(ShellFile(PackageResources.load_sh).call("load", arguments, values: values, shell: ["bash"]))"
-    }
-
-    static func dump(_ source: DatabaseSource) -> Command {
-        let security =
-            switch source.security {
-            case .offered: ["--disable-ssl-verify-server-cert"]
-            case .verified: ["--ssl-verify-server-cert"]
-            case .off: ["--skip-ssl"]
-            }
-        let place = ["--host=\(source.host)", "--port=\(source.port)", "--user=\(source.user)", "--protocol=tcp"]
-        return Command("mariadb-dump", ["--no-defaults"] + place + security + dumping + [source.database])
-    }
-
-    /// The `mariadb-dump` options for a consistent dump that includes routines, triggers and events, without locking.
-    /// The load must not lock either, because it could then not use the sequence in a column's default.
-    package static let dumping = [
-        "--single-transaction", "--skip-lock-tables", "--quick", "--routines", "--triggers", "--events", "--hex-blob",
-        "--max-allowed-packet=256M", "--skip-add-locks",
-    ]
 }
 
 /// The progress of loading SQL into a database.

@@ -3,9 +3,9 @@ import FoundationEssentials
 import Planning
 
 /// An external server to import a database from, written as `mysql://user@host:port/database?tls=verified`.
-package struct DatabaseSource: Sendable, Equatable {
+package struct DatabaseSource: Sendable, Equatable, Codable {
     /// The TLS mode of the connection to the source server.
-    package enum Security: String, Sendable {
+    package enum Security: String, Sendable, Codable {
         /// Uses TLS if the server offers it, without verifying the certificate.
         case offered
         /// Requires TLS with a certificate that the connecting host trusts. From version 11.4 on, MariaDB can also

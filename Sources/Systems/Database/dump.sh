@@ -5,7 +5,7 @@
 # query_database STATEMENT: runs the statement in the database that is being dumped.
 query_database() {
     mariadb "${connection[@]}" --binary-mode --batch --raw --skip-column-names --default-character-set=utf8mb4 \
-        --delimiter=// --database="$database" -e "$1"
+        --local-infile=0 --delimiter=// --database="$database" -e "$1"
 }
 
 # Prints the name and definition of each broken view in hexadecimal. It tests each view with the statement that
@@ -164,4 +164,16 @@ dump_database() {
     done <<< "$views"
     swap_write_timeout $usual_write_timeout $dump_write_timeout || return
     dump_portably "${ignored[@]}" "$@" | pass_dump_on "$comments"
+}
+
+# dump_server DATABASE COUNT LOGIN… ARGUMENTS…: dumps a server that COUNT options log in to, and changes nothing on it.
+# The first query also suits MySQL, which has no versioned tables.
+dump_server() {
+    local database=$1 connection=(--no-defaults "${@:3:$2}") versioned
+    shift $(($2 + 2))
+    set -o pipefail
+    versioned=$(query_database "SELECT COUNT(*) FROM information_schema.tables
+        WHERE table_schema = DATABASE() AND table_type = 'SYSTEM VERSIONED'") || return
+    [ "$versioned" != 0 ] || exec mariadb-dump "${connection[@]}" "$@"
+    dump_portably "$@"
 }

@@ -1,21 +1,22 @@
 import Escaping
 import Estate
-package import Planning
+import Planning
+import Systems
 
 /// Atomically replaces the tables of one database with those of another. The old tables move to a new database, so that
 /// a second replacement can undo the first.
 /// See docs/internals/backups.md, "Restore and replace".
 package struct DatabaseReplacement: Sendable, Equatable {
-    package var database: String
+    var database: String
     /// The database that provides the new tables.
-    package var other: String
+    var other: String
     /// The database that receives the old tables.
-    package var aside: String
+    var aside: String
     /// The only table to replace, or nil to replace all tables.
-    package var table: String?
+    var table: String?
 
     /// The SQLSTATE that signals that the replacement was refused before anything changed.
-    package static let refusal = "45000"
+    static let refusal = "45000"
 
     package init(database: String, other: String, aside: String, table: String? = nil) {
         self.database = database
@@ -25,31 +26,25 @@ package struct DatabaseReplacement: Sendable, Equatable {
     }
 
     /// Runs all checks and then replaces the tables. The command prints 1 if old tables were moved to ``aside``.
-    package var command: Command {
-        let quoted = Quote.sqlName
+    var command: Command {
         let text = Quote.sqlString
+        let move = TableMove(from: database, to: aside, replacedFrom: other, only: table.map { [$0] })
         return DatabaseCommands.run(
             within: DatabaseCommands.longWorkTimeout,
             Secret(
                 """
                 DELIMITER //
                 BEGIN NOT ATOMIC
-                    DECLARE why, moves LONGTEXT;
+                    DECLARE why LONGTEXT;
                     DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN \(Self.dropEmpty(aside)) RESIGNAL; END;
-                    SET SESSION group_concat_max_len = 67108864, lock_wait_timeout = 60;
+                    SET SESSION lock_wait_timeout = 60;
                     SET why = \(obstacle);
                     IF why IS NOT NULL THEN
                         SET why = LEFT(why, 128);
                         SIGNAL SQLSTATE \(Quote.sqlString(Self.refusal)) SET MESSAGE_TEXT = why;
                     END IF;
-                    SELECT GROUP_CONCAT(
-                            '`', table_schema, '`.`', REPLACE(table_name, '`', '``'), '` TO ',
-                            IF(table_schema = \(text(other)), \(text(quoted(database))), \(text(quoted(aside)))),
-                            '.`', REPLACE(table_name, '`', '``'), '`'
-                            ORDER BY table_schema = \(text(other)) SEPARATOR ', '
-                        ) INTO moves FROM \(tables) AND \(isEitherDatabase("table_schema"));
-                    CREATE DATABASE \(quoted(aside)) CHARACTER SET utf8mb4;
-                    EXECUTE IMMEDIATE CONCAT('RENAME TABLE ', moves);
+                    CREATE DATABASE \(Quote.sqlName(aside)) CHARACTER SET utf8mb4;
+                    \(move.statements)
                     BEGIN
                         DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
                         \(Self.dropEmpty(other))
@@ -64,7 +59,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
     }
 
     /// Prints the reason why ``command`` would be refused, or nothing. It changes nothing.
-    package var check: Command {
+    var check: Command {
         DatabaseCommands.run(
             within: 300,
             Secret("SELECT why FROM (SELECT \(obstacle) AS why) AS found WHERE why IS NOT NULL;")
@@ -105,10 +100,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
     /// Keys between tables that move together are harmless.
     private var isBlockingForeignKey: String {
         let text = Quote.sqlString
-        guard let table else {
-            return
-                "BINARY unique_constraint_schema = \(text(database)) AND BINARY constraint_schema <> \(text(database))"
-        }
+        guard let table else { return TableMove.isForeignKey(into: database) }
         return """
             (\(isEitherDatabase("constraint_schema")) OR \(isEitherDatabase("unique_constraint_schema")))
                 AND \(text(table)) IN (BINARY table_name, BINARY referenced_table_name)
@@ -116,13 +108,13 @@ package struct DatabaseReplacement: Sendable, Equatable {
     }
 
     /// Prints 1 if the replacement has happened. One moved table proves it, because all move in one statement.
-    package var look: Command {
+    var look: Command {
         let tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(aside))"
         return DatabaseCommands.run(Secret("SELECT EXISTS (\(tables));"))
     }
 
     /// Lists the tables that the database has now and its replacement lacks.
-    package var without: Command {
+    var without: Command {
         let names = { (schema: String) in
             "SELECT table_name FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema = \(schema)"
         }

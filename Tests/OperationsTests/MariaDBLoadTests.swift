@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Glibc
 import Hosts
@@ -8,6 +9,7 @@ import TestSupport
 import Testing
 import Workspace
 
+@testable import DataStores
 @testable import Operations
 
 /// A real MariaDB whose database `forum` has the tables `post` and `visit`, and a dump of an earlier `post`.
@@ -46,6 +48,14 @@ private struct Forum {
         try await Shell.check(Command("sh", ["-ec", "cd \(server.directory.path); \(script)"])).lines
     }
 
+    func job(asRoot: Bool = false) -> MariaDBLoad {
+        let login = ["--no-defaults", "--user=\(asRoot ? "root" : "forum")", "--socket=\(server.socket)"]
+        var job = MariaDBLoad(database: "forum", owner: "forum", login: login, asRoot: asRoot)
+        job.socket = server.socket
+        job.directory = server.directory["load"]
+        return job
+    }
+
     /// Loads the output of a shell command, and returns the error.
     func load(
         _ script: String,
@@ -73,23 +83,13 @@ private struct Forum {
     )
         async throws -> Failure?
     {
-        let user = asRoot ? "root" : "forum"
-        var stage = StagedLoad(database: "forum", owner: "forum", asRoot: asRoot)
-        stage.socket = server.socket
-        stage.directory = server.directory["load"]
-        var host = try bench.workspace.estate().hosts[0]
-        host.ssh = .local
-        let loading = DatabaseLoading(
-            context: OperationContext(workspace: bench.workspace, dialogue: person),
-            database: "forum",
-            host: host,
-            client: Command("mariadb", ["--no-defaults", "--user=\(user)", "--socket=\(server.socket)", "forum"]),
-            source: source,
-            stage: stage,
-            isDirect: isDirect
-        )
+        let host = try bench.workspace.estate().hosts[0]
+        var context = bench.context(FakeEstate())
+        context.dialogue = person
+        context.programs = LoadingHere()
+        let loading = DatabaseLoading(job(asRoot: asRoot), of: source, on: host, isDirect: isDirect)
         do {
-            try await loading.run()
+            try await loading.plan(isAgreed: true).run(in: context)
             return nil
         } catch {
             return Failure.of(error)
@@ -148,6 +148,11 @@ private struct Forum {
             try await forum.run("DROP VIEW old.v")
             #expect(try await forum.load(source) == nil)
             #expect(try await forum.rows() == ["5", "9"])
+            try await forum.run(
+                "CREATE TABLE old.price WITH SYSTEM VERSIONING SELECT 1 AS n; UPDATE old.price SET n = 2"
+            )
+            #expect(try await forum.load(source) == nil)
+            #expect(try await forum.run("SELECT n FROM price FOR SYSTEM_TIME ALL ORDER BY n") == ["1", "2"])
         }
     }
 
@@ -257,7 +262,7 @@ private struct Forum {
                 """
             try await forum.run(objects)
             let heard = Mutex<[String]>([])
-            let listener = FakeOperator(hear: { line in heard.withLock { $0.append(line) } })
+            let listener = FakeOperator(hear: { line in heard.withLock { $0 += line.splitBytes(at: "\n") } })
             let script = "echo 'DROP DATABASE forum; CREATE DATABASE forum; USE forum;'; cat dump"
             #expect(try await forum.load(script, operator: listener) == nil)
             let lines = heard.withLock { $0 }
@@ -293,6 +298,7 @@ private struct Forum {
         "  drop table post;", "CREATE OR REPLACE TABLE post (id INT);",
         "DROP DATABASE forum; CREATE DATABASE forum; USE forum; CREATE TABLE post (id INT);",
         "EXECUTE IMMEDIATE IF(@@server_id = 7, 'DROP DATABASE forum', 'DO 0');",
+        "EXECUTE IMMEDIATE CONCAT('DR', 'OP TABLE po', 'st'); CREATE TABLE post (id INT);",
     ])
     func `a table comes back however it was dropped, with the rows that were written during the trial`(dropping: String)
         async throws
@@ -304,16 +310,11 @@ private struct Forum {
                 CREATE DEFINER = forum TRIGGER twice BEFORE INSERT ON post FOR EACH ROW SET NEW.id = 2 * NEW.id
                 """
             try await forum.run(objects)
-            var stage = StagedLoad(database: "forum", owner: "forum", asRoot: false)
-            stage.socket = forum.server.socket
-            stage.directory = forum.server.directory["load"]
-            let sql = "\(dropping) \(Forum.failingOutsideTrial)\(DatabaseLoad.mark)"
-            _ = try await Shell.check(Command("sh", ["-c", stage.receiving(.plain)], input: sql))
-            _ = try await Shell.check(Command("sh", ["-c", stage.trial], timeout: 300))
+            let job = forum.job()
+            let sql = "\(dropping) \(Forum.failingOutsideTrial)"
+            #expect(try await job.fault(of: .prepare(.input(.plain)), sql: sql) == nil)
             try await forum.run("INSERT INTO post VALUES (2)")
-            let client = Command("mariadb", ["--no-defaults", "--user=forum", "--socket=\(stage.socket)", "forum"])
-            let result = try await Shell.run(Command("sh", ["-c", stage.committing(with: client)], timeout: 300))
-            #expect(result.status == StagedLoad.Status.undone, "\(result.errors)")
+            #expect(try await job.fault(of: .commit) == .undone)
             let rows = try await forum.run("INSERT INTO post VALUES (3); SELECT id FROM v; SELECT id FROM visit")
             #expect(rows == ["1", "2", "4", "6", "9"])
         }
@@ -323,7 +324,7 @@ private struct Forum {
         try await Forum.with(options: ["--server-id=7"]) { forum in
             try await forum.run("CREATE TRIGGER audit BEFORE INSERT ON post FOR EACH ROW SET NEW.id = 1")
             let failure = try await forum.load(
-                "echo 'DROP TABLE post; ALTER TABLE visit ADD note INT; \(Forum.failingOutsideTrial)'"
+                "echo 'DROP TABLE post; /* ; DROP TABLE visit */ ALTER TABLE visit ADD note INT; \(Forum.failingOutsideTrial)'"
             )
             #expect(failure?.what.contains("not all that it dropped or altered could be put back") == true)
             #expect(failure?.words?.contains("the trigger audit is missing") == true)
@@ -343,10 +344,20 @@ private struct Forum {
         }
     }
 
-    @Test func `its script fits into one argument of ssh`() async throws {
-        let bench = try await Workbench()
-        let script = StagedLoad(database: "forum", owner: "forum", asRoot: false).trial
-        let command = bench.workspace.connector.command(for: try bench.workspace.estate().hosts[0], script: script)
-        #expect(command.arguments.allSatisfy { $0.utf8.count < 100_000 })
+    @Test func `a transfer that is cut off never runs its last statement, and only its own load can commit`()
+        async throws
+    {
+        try await Forum.with { forum in
+            let job = forum.job()
+            let half = "DELETE FROM post WHERE id = 1"
+            for action in [MariaDBLoad.Action.prepare(.input(.plain)), .direct(.input(.plain))] {
+                #expect(try await job.fault(of: action, sql: half, isCutOff: true) == .cutOff)
+            }
+            #expect(try await job.fault(of: .prepare(.input(.plain)), sql: half) == nil)
+            #expect(try await forum.job().fault(of: .commit) == .busy)
+            #expect(try await job.fault(of: .discard) == nil)
+            #expect(try await forum.rows() == ["1", "2", "9"])
+            #expect(try await forum.shell("ls load") == ["forum.stage.lock"])
+        }
     }
 }

@@ -1,0 +1,130 @@
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
+
+/// The steps that change the database.
+extension LoadRun {
+    private var ownClient: MariaDBClient { MariaDBClient(login: request.login, database: request.database) }
+
+    /// Runs the stored SQL. Returns whether the dump of the previous data stays.
+    func commit() async throws -> Bool {
+        try await stage.locked { () -> Bool in
+            let before = try await Fault.reporting(.unprepared) { try await savePreviousData() }
+            let root = LoadingAccount(for: "load", of: request.database, rights: Self.rootRights, on: live.server)
+            let account: LoadingAccount? = request.asRoot ? root : nil
+            let outcome = await Result.of { try await runStored(as: account, since: before) }
+            await account?.retire(inFavourOf: live, notes: notes)
+            let keepsPreviousData = try outcome.get()
+            await stage.remove()
+            if !keepsPreviousData { try? HostFile.remove(request.previousData) }
+            return keepsPreviousData
+        }
+    }
+
+    /// Runs the SQL while it arrives. It then checks the user and the database, even after a failure.
+    func loadDirectly(_ source: MariaDBLoad.Source) async throws {
+        let before = try await Fault.reporting(.unprepared) { try await live.state() }
+        let outcome = await Result.of {
+            try await Fault.reporting(.rejected) { try await ownClient.load { try await read(source, into: $0) } }
+        }
+        let hasLogin = await live.restore(login: before.login, notes: notes)
+        let exists: Bool? = try? await live.exists()
+        if exists == false {
+            try await Fault.reporting(.unchecked) { _ = try await live.server.query(before.creation) }
+            throw Fault(.dropped)
+        }
+        _ = await hasAllObjects(of: before)
+        try outcome.get()
+        guard hasLogin, exists == true else { throw Fault(.unchecked) }
+    }
+
+    /// Dumps the database once more, because applications have written to it since the trial.
+    private func savePreviousData() async throws -> LoadTarget.State {
+        let state = try await live.state()
+        guard !state.objects.isEmpty else { return state }
+        try await saveDatabase()
+        try FileManager.default.moveItem(atPath: stage.savedData, toPath: request.previousData)
+        return state
+    }
+
+    /// Runs the stored SQL, and repairs what it can. Returns whether the SQL has removed an object.
+    private func runStored(as account: LoadingAccount?, since before: LoadTarget.State) async throws -> Bool {
+        try await Fault.reporting(.unprepared) { () -> Void in try await account?.create() }
+        let client = account?.client ?? ownClient
+        let outcome = await Result.of { () -> Void in
+            try await client.load(stored: stage.sql)
+            guard try await live.exists() else { throw JobFailure(droppedDatabase) }
+        }
+        // The client needs the previous password to put anything back.
+        let hasLogin = await live.restore(login: before.login, notes: notes)
+        guard case .failure(let error) = outcome else {
+            guard hasLogin else { throw Fault(.unchecked) }
+            return await !hasAllObjects(of: before)
+        }
+        notes.add(JobFailure(error).words)
+        if (try? await live.exists()) != true { _ = try? await live.server.query(before.creation) }
+        guard !before.objects.isEmpty else { throw Fault(.rejected) }
+        try await Fault.reporting(.notUndone) { () -> Void in
+            try await account?.create()
+            try await putBack(before, by: client)
+        }
+        throw Fault(.undone)
+    }
+
+    /// Warns of each object that the SQL has removed, and returns whether there is certainly none.
+    private func hasAllObjects(of before: LoadTarget.State) async -> Bool {
+        guard !before.objects.isEmpty else { return true }
+        guard let present = try? await live.objects() else { return false }
+        let titles = Set(present.map(\.title))
+        let removed = before.objects.filter { !titles.contains($0.title) }
+        for object in removed { notes.warn("the SQL removed the \(object.title)") }
+        return removed.isEmpty
+    }
+
+    /// Restores what a failed load has dropped, with no more rights than the load had. The other tables keep what
+    /// applications have written meanwhile. It throws unless every earlier object is untouched or restored.
+    private func putBack(_ before: LoadTarget.State, by client: MariaDBClient) async throws {
+        let present = Set(try await live.objects())
+        let changed = before.objects.filter { !present.contains($0) }
+        guard !changed.isEmpty else { return }
+        // Only the trial can tell a table that was created again from one that was altered.
+        let list = Data(HostFile.read(stage.droppedTables) ?? [])
+        let dropped = Set((try? JSONDecoder().decode([String].self, from: list)) ?? [])
+        let titles = Set(present.map(\.title))
+        let tables = changed.filter { $0.kind == "table" && (!titles.contains($0.title) || dropped.contains($0.name)) }
+        let views = changed.filter { $0.kind == "view" }
+        try await withCopy(of: request.previousData, creation: before.creation) { copy in
+            let dump = { (options: [String], objects: [DatabaseObject]) -> Command in
+                DatabaseDump.command(
+                    objects.map(\.name),
+                    of: copy.database,
+                    socket: copy.server.socket,
+                    options: options
+                )
+            }
+            let alone = ["--skip-routines", "--skip-events", "--skip-triggers"]
+            if !tables.isEmpty { try await client.load(dump(alone, tables), through: DumpEditor()) }
+            let forcing = client.tolerating(.anything) { self.notes.add($0) }
+            _ = try? await forcing.load(
+                dump(["--no-data", "--no-create-info"], []),
+                through: DumpEditor([.keptPrograms])
+            )
+            guard !views.isEmpty else { return }
+            _ = try? await forcing.load(dump(alone + ["--force"], views), through: DumpEditor())
+        }
+        try await requireUnchanged(before.objects, restored: Set(tables))
+    }
+
+    private func requireUnchanged(_ objects: [DatabaseObject], restored: Set<DatabaseObject>) async throws {
+        let present = Set(try await live.objects())
+        let titles = Set(present.map(\.title))
+        let differences: [String] = objects.compactMap { object in
+            guard titles.contains(object.title) else { return "the \(object.title) is missing" }
+            guard !present.contains(object), !restored.contains(object) else { return nil }
+            return "the \(object.title) was altered or replaced, and was not put back"
+        }
+        guard differences.isEmpty else { throw Fault(.notUndone, differences.joined(separator: "\n")) }
+    }
+}

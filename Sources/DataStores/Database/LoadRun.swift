@@ -1,0 +1,156 @@
+import Engines
+import Escaping
+import FoundationEssentials
+import Hosts
+import Planning
+import Synchronization
+import Systems
+
+/// One run of a ``MariaDBLoad``. The steps in this file leave the database alone.
+struct LoadRun: Sendable {
+    typealias Fault = MariaDBLoad.Fault
+
+    /// A load as root may name any definer, but it cannot change other databases or accounts.
+    static let rootRights = ["SELECT, SET USER ON *.*"]
+    /// The settings that decide whether SQL succeeds, which a copy takes from the real server.
+    private static let settings = [
+        "sql_mode", "character_set_server", "collation_server", "character_set_collations", "innodb_strict_mode",
+        "max_allowed_packet", "explicit_defaults_for_timestamp", "group_concat_max_len", "innodb_default_row_format",
+        "max_heap_table_size", "max_recursive_iterations", "max_sp_recursion_depth", "system_versioning_alter_history",
+        "thread_stack",
+    ]
+
+    let request: MariaDBLoad
+    let live: LoadTarget
+    let stage: LoadStage
+    let notes = LoadNotes()
+    private let job: HostJobContext<MariaDBLoad.Event>
+
+    init(_ request: MariaDBLoad, in job: HostJobContext<MariaDBLoad.Event>) {
+        self.request = request
+        self.job = job
+        live = LoadTarget(
+            database: request.database,
+            owner: request.owner,
+            server: MariaDBServer(socket: request.socket)
+        )
+        stage = LoadStage(of: request)
+    }
+
+    var droppedDatabase: String { "the SQL drops the database \(request.database), and does not create it again" }
+
+    /// Stores and tries the SQL. Returns false if it has no statement.
+    func prepare(_ source: MariaDBLoad.Source) async throws -> Bool {
+        try await stage.locked(isNew: true) { () -> Bool in
+            let outline = try await Fault.reporting(.noRoom) { try await receive(source) }
+            guard outline.hasStatement else {
+                await stage.remove()
+                return false
+            }
+            guard outline.isComplete else { throw Fault(.unfinished) }
+            job.report(.trialBegan)
+            let size = outline.size
+            try await Fault.reporting(.noTrial) { try await job.whileAttended { try await self.trial(sqlSize: size) } }
+            return true
+        }
+    }
+
+    /// Passes on the uncompressed SQL, and throws unless that was all of it.
+    func read(_ source: MariaDBLoad.Source, into sink: SQLSink) async throws {
+        switch source {
+        case .input(.plain):
+            while let bytes = try await job.read() { try await sink.write(bytes) }
+        case .input(let form):
+            guard form == .gzip || HostFile.exists("/usr/bin/zstd") else { throw Fault(.noZstd) }
+            let command = Command(form == .gzip ? "gzip" : "zstd", ["-dc"])
+            let status = try await Shell.filter(through: command, pieces: job.read, onError: { self.notes.add($0) }) {
+                try await sink.write($0)
+            }
+            guard status == 0 else { throw Fault(.damaged) }
+        case .server(let server, let password):
+            let dump = DatabaseDump.command(from: server, password: password)
+            try await job.whileAttended { try await self.download(dump, into: sink) }
+        }
+    }
+
+    /// Dumps the database into the stage.
+    func saveDatabase() async throws {
+        let dump = DatabaseDump.command(request.database, socket: request.socket)
+        try await stage.store(in: stage.savedData) { sink in
+            let status = try await Shell.read(from: dump, onError: { self.notes.add($0) }) { try await sink.write($0) }
+            try JobFailure.check(status)
+        }
+    }
+
+    /// Runs `body` with a temporary server that has the real one's settings, and the database from a stored dump.
+    func withCopy(of dump: String, creation: String, _ body: (LoadTarget) async throws -> Void) async throws {
+        let options = try await live.server.options(copying: Self.settings) + ["--innodb-log-file-size=32M"]
+        let temporary = try TemporaryMariaDB(in: stage.copy, ownedLike: request.socket)
+        try await withCleanup {
+            try await temporary.install()
+            try await temporary.serve(options: options) { server in
+                let rights = request.asRoot ? Self.rootRights : []
+                let grants = MariaDBServer.grants(to: live.account, of: request.database, and: rights)
+                try await server.query("\(creation);\nCREATE USER \(live.account);\n\(grants)")
+                let client = server.client(of: request.database).tolerating(.outdatedObjects) { self.notes.add($0) }
+                try await client.load(stored: dump)
+                try await body(LoadTarget(database: request.database, owner: request.owner, server: server))
+            }
+        } cleanup: {
+            await self.stage.remove(self.stage.copy)
+        }
+    }
+
+    private func receive(_ source: MariaDBLoad.Source) async throws -> DumpOutline {
+        let outline = Mutex(DumpOutline())
+        try await stage.store(in: stage.sql) { file in
+            let sink = SQLSink { bytes in
+                outline.withLock { $0.read(bytes) }
+                try await file.write(bytes)
+            }
+            try await self.read(source, into: sink)
+        }
+        outline.withLock { $0.finish() }
+        return outline.withLock { $0 }
+    }
+
+    private func download(_ dump: Command, into sink: SQLSink) async throws {
+        var unreported = 0
+        let status = try await Shell.read(from: dump, onError: { self.notes.add($0) }) { bytes in
+            try await sink.write(bytes)
+            unreported += bytes.count
+            guard unreported >= 1 << 20 else { return }
+            job.report(.received(bytes: unreported))
+            unreported = 0
+        }
+        job.report(.received(bytes: unreported))
+        guard status == 0 else { throw Fault(.noSource) }
+    }
+
+    /// Runs the SQL on a copy of the database, with rights on that database only. An empty database has nothing to
+    /// lose, but root could change other databases.
+    private func trial(sqlSize: Int) async throws {
+        let state = try await live.state()
+        guard !state.objects.isEmpty || request.asRoot else { return }
+        let dataSize = try await live.size()
+        let needed = (dataSize + sqlSize) * 3 / 2 + (200 << 20)
+        guard try stage.freeBytes() > needed else {
+            throw Fault(.noRoom, "\(request.directory) needs \(needed >> 20) MB free")
+        }
+        try await saveDatabase()
+        try await withCopy(of: stage.savedData, creation: state.creation) { copy in
+            let login = try await copy.login()
+            let client = copy.server.client(of: request.database, as: request.owner)
+            let dropped = try await copy.tablesDropped {
+                try await Fault.reporting(.rejectedInTrial) { try await client.load(stored: stage.sql) }
+            }
+            guard try await copy.exists() else { throw Fault(.rejectedInTrial, droppedDatabase) }
+            guard try await copy.login() == login else {
+                let words = "the SQL changes the password of \(request.owner); remove SET PASSWORD from the SQL"
+                throw Fault(.rejectedInTrial, words)
+            }
+            let list = Array(try JSONEncoder().encode(dropped))
+            try HostFile.write(stage.droppedTables, list, mode: "0600", owner: nil, group: nil)
+        }
+    }
+}

@@ -1,0 +1,97 @@
+import Glibc
+import Hosts
+import Planning
+import Timeouts
+
+/// The files of a load, which stay on the host between its trial and its commit.
+struct LoadStage: Sendable {
+    private let parent: String
+    private let directory: String
+    /// The SQL. Its name tells this load's files from those of another load into the same database.
+    let sql: String
+
+    /// The names of the tables that the SQL has dropped in its trial.
+    var droppedTables: String { "\(directory)/dropped.json" }
+    var savedData: String { "\(directory)/before.sql.gz" }
+    /// The directory of the temporary server.
+    var copy: String { "\(directory)/copy" }
+
+    init(of load: MariaDBLoad) {
+        parent = load.directory
+        directory = "\(load.directory)/\(load.database).stage"
+        sql = "\(directory)/\(load.token).sql.gz"
+    }
+
+    /// Excludes other loads into the database while `body` runs, and removes the files if it fails.
+    ///
+    /// - Parameter isNew: whether the load begins, which removes the files of an earlier one.
+    func locked<Value>(isNew: Bool = false, _ body: () async throws -> Value) async throws -> Value {
+        try HostFile.makeDirectory(parent, mode: 0o711)
+        let lock = try Self.create("\(directory).lock")
+        defer { close(lock) }
+        let start = TaskClock.now
+        while flock(lock, LOCK_EX | LOCK_NB) != 0 {
+            guard start.duration(to: .now) < .seconds(5) else { throw MariaDBLoad.Fault(.busy) }
+            try await TaskClock.sleep(for: .milliseconds(100))
+        }
+        guard isNew || HostFile.exists(sql) else { throw MariaDBLoad.Fault(.busy) }
+        do {
+            if isNew {
+                await remove()
+                try HostFile.makeDirectory(directory, mode: 0o711)
+            }
+            return try await body()
+        } catch {
+            await remove()
+            throw error
+        }
+    }
+
+    /// Removes a directory of the stage, or else the whole stage.
+    func remove(_ part: String? = nil) async {
+        _ = try? await Shell.run(Command("rm", ["-rf", "--one-file-system", "--", part ?? directory], timeout: 3600))
+    }
+
+    func freeBytes() throws -> Int { try FileSystem.facts(directory).available }
+
+    /// Compresses what `body` writes into a file that only root can read. It takes at most half of the free space,
+    /// because a full disk would stop the database.
+    func store(in file: String, _ body: @escaping @Sendable (SQLSink) async throws -> Void) async throws {
+        var room = try freeBytes() / 2
+        let descriptor = try Self.create(file)
+        defer { close(descriptor) }
+        let writer: @Sendable (BytePipe) async throws -> Void = { pipe in
+            try await body(SQLSink { try await pipe.write($0) })
+        }
+        let status: Int32 = try await BytePipe.connect(writer) { pipe in
+            let pieces: @Sendable () async throws -> [UInt8]? = { try await pipe.read() }
+            return try await Shell.filter(through: Command("gzip", ["-1"]), pieces: pieces, onError: { _ in }) {
+                bytes in
+                room -= bytes.count
+                guard room >= 0 else { throw MariaDBLoad.Fault(.noRoom) }
+                let written = unsafe Glibc.write(descriptor, bytes, bytes.count)
+                guard written == bytes.count else { throw HostFile.systemFailure("writing \(file)") }
+            }
+        }
+        try JobFailure.check(status, words: "compressing \(file) failed")
+        guard fsync(descriptor) == 0 else { throw HostFile.systemFailure("writing \(file)") }
+    }
+
+    private static func create(_ file: String) throws -> Int32 {
+        let descriptor = unsafe open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw HostFile.systemFailure("creating \(file)") }
+        return descriptor
+    }
+}
+
+extension MariaDBClient {
+    /// Runs the SQL in a file of a ``LoadStage``.
+    func load(stored file: String) async throws {
+        try await load { sink in
+            let status = try await Shell.read(from: Command("gzip", ["-dc", file]), onError: { _ in }) {
+                try await sink.write($0)
+            }
+            try JobFailure.check(status, words: "reading \(file) failed")
+        }
+    }
+}

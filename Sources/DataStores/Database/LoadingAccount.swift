@@ -1,0 +1,103 @@
+import Engines
+import Escaping
+import Planning
+
+/// A temporary account that loads foreign SQL in place of `root`, and can change only one database.
+struct LoadingAccount: Sendable {
+    private let user: String
+    private let password = (0..<4).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined()
+    private let database: String
+    private let rights: [String]
+    private let server: MariaDBServer
+
+    private var account: String { "\(Quote.sqlString(user))@localhost" }
+
+    /// The name is the same each time, so that a load takes over the account and the objects that a killed one has left.
+    ///
+    /// - Parameter rights: the privileges outside the database, such as `SELECT ON *.*`.
+    init(for purpose: String, of database: String, rights: [String], on server: MariaDBServer) {
+        user = "trivet_\(purpose)_\(Digest.sha256(database).prefix(12))"
+        self.database = database
+        self.rights = rights
+        self.server = server
+    }
+
+    var client: MariaDBClient { server.client(of: database, as: user, password: password) }
+
+    /// Creates the account, or resets it after SQL that may have changed its password.
+    func create() async throws {
+        let hash = Quote.sqlString(Digest.nativePassword(password))
+        let grants = MariaDBServer.grants(to: account, of: database, and: rights)
+        try await server.query("CREATE OR REPLACE USER \(account) IDENTIFIED BY PASSWORD \(hash);\n\(grants)")
+    }
+
+    func drop() async throws { try await server.query("DROP USER IF EXISTS \(account)") }
+
+    /// Gives the account's objects to the database's user, and drops it. If an object still depends on it, it stays
+    /// without a login and without rights on other databases.
+    func retire(inFavourOf target: LoadTarget, notes: LoadNotes) async {
+        do {
+            try await handOver(to: target, notes: notes)
+            try await drop()
+        } catch {
+            let revoking: [String] = rights.map { "REVOKE \($0) FROM \(account);" }
+            _ = try? await server.query("ALTER USER \(account) ACCOUNT LOCK; \(revoking.joined())")
+            notes.warn(
+                "the SQL left objects that could not be given to the user \(target.owner), so the account \(user) stays; "
+                    + "repair or drop its broken views and triggers, and the next load with --root removes it"
+            )
+        }
+    }
+
+    /// An object without a `DEFINER` belongs to the account that has created it, and works only while that exists. The
+    /// account itself creates each one again, so that root never runs foreign SQL.
+    private func handOver(to target: LoadTarget, notes: LoadNotes) async throws {
+        let objects = try await target.objects(dependingOn: "\(user)@localhost")
+        guard !objects.isEmpty else { return }
+        try await create()
+        var statements: [UInt8] = []
+        for object in objects {
+            if let sql = try? await redefinition(of: object, for: target.account) { statements += sql }
+        }
+        let forcing = client.tolerating(.anything) { notes.add($0) }
+        try await forcing.load { try await $0.write(statements) }
+        guard try await target.objects(dependingOn: "\(user)@localhost").isEmpty else { throw JobFailure("") }
+    }
+
+    /// Returns SQL that creates an object again in its own SQL mode and character set, and for `owner` if it was ours.
+    private func redefinition(of object: DatabaseObject, for owner: String) async throws -> [UInt8] {
+        let mode = Quote.sqlString(object.kind.hasBytePrefix("package") ? "ORACLE" : "")
+        let showing = "SHOW CREATE \(object.kind) \(Quote.sqlName(object.name))"
+        var fields = try await client.row(of: "SET sql_mode = \(mode), character_set_results = binary; \(showing)")
+        guard fields.count >= 4 else { return [] }
+        // Only an event has a time zone, and a view has no SQL mode either.
+        if object.kind == "view" { fields.insert([], at: 1) }
+        if object.kind != "event" { fields.insert(ArraySlice("SYSTEM".utf8), at: 2) }
+        guard fields.count >= 6 else { return [] }
+        var text = Array(fields[3].dropFirst("CREATE ".utf8.count))
+        if let definer = Definer(in: text[...]), definer.user == user { text = definer.replaced(by: owner) }
+        if object.kind == "trigger" { Self.removeCondition(from: &text) }
+        let value = { (index: Int) in Quote.sqlString(String(decoding: fields[index], as: UTF8.self)) }
+        // The client has escaped the text as an SQL string needs it, except for its quotes.
+        let quote = UInt8(ascii: "'")
+        var sql = Array("SET NAMES binary, sql_mode = '';\nSET @text = 'CREATE OR REPLACE ".utf8)
+        for byte in text { sql += byte == quote ? [quote, quote] : [byte] }
+        sql += "';\nSET sql_mode = \(value(1)), time_zone = \(value(2)), character_set_client = \(value(4)), ".utf8
+        sql += "collation_connection = \(value(5));\nEXECUTE IMMEDIATE @text;\n".utf8
+        return sql
+    }
+
+    /// A trigger's text keeps `IF NOT EXISTS`, which contradicts `OR REPLACE`.
+    private static func removeCondition(from text: inout [UInt8]) {
+        var head = Array(text.prefix(1000))
+        for escape in [#"\n"#, #"\t"#, "\r"] {
+            let blanks = [UInt8](repeating: UInt8(ascii: " "), count: escape.utf8.count)
+            head.replace(Array(escape.utf8), with: blanks)
+        }
+        let words: [ArraySlice<UInt8>] = head.split(separator: UInt8(ascii: " "))
+        guard words.count > 4 else { return }
+        let clause: [String] = words[1...4].map { String(decoding: $0, as: UTF8.self).uppercased() }
+        guard clause.joined(separator: " ").hasBytePrefix("TRIGGER IF NOT EXISTS") else { return }
+        text.removeSubrange(words[1].endIndex..<(words[4].startIndex + "EXISTS".utf8.count))
+    }
+}
