@@ -226,7 +226,7 @@ let package = Package(
             files: [
                 "Backups/Dumps/client-mariadb.sh", "Backups/Dumps/client-postgres.sh", "Backups/Dumps/dump-client.sh",
                 "Backups/backups.sh", "Database/dump.sh",
-                "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/records.sh", "Edge/relay.sh",
+                "Database/member.sh", "Edge/links.sh", "Edge/records.sh", "Edge/relay.sh",
                 "Failover/lead.sh",
                 "Failover/resume-nodes.sh",
                 "ImageUpdates/copies.sh", "Mesh/mesh.sh", "Monitoring/Rules/alerts.yml",

@@ -13,7 +13,7 @@ struct HostJobCommand: AsyncParsableCommand {
     )
 
     static var jobs: [any HostJob.Type] {
-        [BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self]
+        [BackupJobRequest.self, DumpSignal.self, MariaDBLoad.self, MoveRequest.self, PostgresTransfer.self]
     }
 
     @Argument(help: "The kind of job.") var name: String

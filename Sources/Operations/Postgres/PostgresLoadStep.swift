@@ -64,11 +64,8 @@ struct PostgresLoadStep: SwapStep {
         let lost = PostgresTransfer.lost
         switch source {
         case .file(let descriptor, _):
-            let input = LoadInput(descriptor: descriptor, end: "")
-            let data: @Sendable () async throws -> [UInt8]? = {
-                guard let piece = await input.next(report, stopping: stopping) else { throw HostJobInput.CutOff() }
-                return piece.isEmpty ? nil : piece
-            }
+            let input = LoadInput(descriptor: descriptor)
+            let data: @Sendable () async throws -> [UInt8]? = { try await input.next(report, stopping: stopping) }
             let job = PostgresTransfer(from: .input, to: loaded.target, on: primary.name)
             return try await access.runJob(job, on: primary, data: data, stopping: stopping, ifLost: lost)
         case .server(let url, let password):
