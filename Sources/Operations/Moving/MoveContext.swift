@@ -1,4 +1,6 @@
+import DataStores
 import EngineTypes
+import Engines
 import Escaping
 import Hosts
 import Import
@@ -11,6 +13,8 @@ struct MoveContext: Sendable {
     var request: MoveRequest
     /// Runs a command on this host.
     var execute: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
+    /// The variables for the programs that stream a dump, which do not go through ``execute``.
+    var environment: [String: String] = [:]
     /// Sends a request to this host's agent or to Docker's API, and returns the response body.
     var send: @Sendable (AgentRequest) async throws -> String = { _ in
         throw Failure(.unreachable, "the job has no connection to the agent", next: "trivet apply")
@@ -72,6 +76,26 @@ struct MoveContext: Sendable {
         let result = try await run(command, on: side)
         guard result.succeeded else { throw Failure(.failed, what, words: Failure.tail(result.errors), next: next) }
         return result
+    }
+
+    /// Loads the output of `dump` with a MariaDB client, and returns the dump's comment about the binary log.
+    ///
+    /// - Parameter what: the error message if either fails.
+    @discardableResult
+    func load(
+        _ dump: Command,
+        editing edits: [DumpEditor.Edit],
+        by client: Command,
+        _ what: String,
+        next: String = MoveContext.again
+    ) async throws -> String {
+        var (dump, client) = (dump, client)
+        (dump.environment, client.environment) = (environment, environment)
+        do {
+            return try await MariaDBClient(client).load(dump, through: DumpEditor(edits)).position
+        } catch let failure as JobFailure {
+            throw Failure(.failed, what, words: failure.words, next: next)
+        }
     }
 
     /// Joins commands with pipes. The pipeline fails if one of them fails, or after an hour without progress.

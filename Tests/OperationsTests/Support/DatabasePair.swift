@@ -48,6 +48,7 @@ struct DatabasePair {
         context.linksDirectory = files.path
         context.unitsDirectory = files.path
         context.keptFiles = files["kept"]
+        context.environment = ["PATH": "\(files["bin"]):/usr/bin:/bin", "HOME": files.path]
         context.execute = { original in
             var command = original
             command.executable = "env"

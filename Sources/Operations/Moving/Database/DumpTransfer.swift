@@ -1,3 +1,4 @@
+import Engines
 import Escaping
 import Import
 import Planning
@@ -11,22 +12,6 @@ struct DumpTransfer: Sendable {
         "--single-transaction", "--skip-add-locks", "--skip-disable-keys", "--hex-blob",
         "--default-character-set=utf8mb4",
     ]
-    /// The `sed` commands for every dump. Older clients reject the sandbox line, and events must not write to a copy.
-    private static let commonEdits = [
-        "1{/sandbox/d}",
-        #"/^\/\*!50106 CREATE/s/ PRESERVE ENABLE / PRESERVE DISABLE ON SLAVE /"#,
-    ]
-    /// The `sed` commands for objects that Galera cannot replicate, which may have appeared since `trivet db check`.
-    private static let galeraEdits = [
-        #"/^CREATE SEQUENCE /{s/ cache [0-9]+ / nocache /;s/ENGINE=\w+/ENGINE=InnoDB/}"#,
-        #"/^\) ENGINE=(MyISAM|Aria|MEMORY)/{s/=\w+/=InnoDB/;s/ (ROW_FORMAT|PAGE_CHECKSUM|TRANSACTIONAL)=\w+//g}"#,
-    ]
-    /// The `sed` commands for MySQL. `trivet db check --fix` replaces its default collation only in tables, and MariaDB
-    /// ignores the comments that are meant for MySQL 8.
-    private static let mySQLEdits = [
-        #"/^(CREATE DATABASE|ALTER DATABASE|\/\*!5)/s/_0900_ai_ci/_unicode_ci/"#,
-        #"/^  `/s/\/\*!80023 INVISIBLE \*\//INVISIBLE/"#,
-    ]
 
     private var context: MoveContext { sql.context }
     private var target: MoveSide { context.request.target }
@@ -34,17 +19,15 @@ struct DumpTransfer: Sendable {
 
     /// Replaces the target's database, and returns the dump's position in the source's binary log.
     func loadForReplication() async throws -> BinaryLogPosition {
-        let file = "\(context.home)/position"
-        let saving = "/^-- CHANGE MASTER TO MASTER_LOG_FILE/w \(file)"
+        var comment = ""
         try await ReplacedDatabase(sql: sql, database: database).replace {
-            try await load(["--master-data=2"] + wholeDatabase, edits: [saving])
-            _ = try await position(in: file)
+            comment = try await load(["--master-data=2"] + wholeDatabase)
+            _ = try position(in: comment)
         }
-        return try await position(in: file)
+        return try position(in: comment)
     }
 
-    private func position(in file: String) async throws -> BinaryLogPosition {
-        let comment = try await context.run(Command("head", ["-c", "1000", file])).lines.first ?? ""
+    private func position(in comment: String) throws -> BinaryLogPosition {
         guard let position = BinaryLogPosition(comment: comment) else {
             throw Failure(
                 .refused,
@@ -59,7 +42,7 @@ struct DumpTransfer: Sendable {
     func loadOnce(isFromMySQL: Bool) async throws {
         let options = isFromMySQL ? ["--set-gtid-purged=OFF", "--no-tablespaces"] : []
         try await ReplacedDatabase(sql: sql, database: database).replace {
-            try await load(options + wholeDatabase, edits: isFromMySQL ? Self.mySQLEdits : [])
+            try await load(options + wholeDatabase, edits: isFromMySQL ? [.fromMySQL] : [])
         }
     }
 
@@ -79,39 +62,34 @@ struct DumpTransfer: Sendable {
         if !names.isEmpty { try await load(["--", database] + names, clientOptions: [database]) }
     }
 
-    private func load(_ options: [String], edits: [String] = [], clientOptions: [String] = []) async throws {
-        var script = Self.commonEdits + edits
-        script.append(try await definerEdit())
-        if target == .estate { script += Self.galeraEdits }
-        let client = try sql.contentClient(of: database, on: target, options: clientOptions)
-        let pipeline = MoveContext.pipeline([
+    /// Returns the dump's comment about its position in the binary log.
+    @discardableResult
+    private func load(_ options: [String], edits: [DumpEditor.Edit] = [], clientOptions: [String] = []) async throws
+        -> String
+    {
+        let account = try await definer()
+        var all: [DumpEditor.Edit] = edits + [.disabledEvents, .definer(account)]
+        // Such objects may have appeared since `trivet db check`.
+        if target == .estate { all.append(.forGalera) }
+        return try await context.load(
             sql.dump(Self.commonOptions + options, on: target.other),
-            Command("env", ["LC_ALL=C", "sed", "-E", script.joined(separator: "\n")]),
-            Command("sh", ["-c", "exec \(client) > /dev/null"]),
-        ])
-        try await context.check(
-            pipeline,
+            editing: all,
+            by: sql.contentClient(of: database, on: target, options: clientOptions),
             "the dump of \(database) did not load in \(context.title(of: target))",
             next: "fix the error above, then run the same command again. In the estate, `trivet apply` must have "
                 + "created the database, and a dump may touch no other."
         )
     }
 
-    /// Returns the `sed` command that gives views and stored programs to the account that owns them on the target.
-    func definerEdit() async throws -> String {
-        let account = try await definer()
-        return #"/^(\/\*!5|CREATE DEFINER)/s/DEFINER=`[^`]*`@`[^`]*`/DEFINER=\#(account)/"#
-    }
-
     /// Returns the account that owns the views and stored programs on the target.
-    private func definer() async throws -> String {
+    func definer() async throws -> String {
         guard target == .oldServer else { return "`\(try sql.owner(of: database))`@`%`" }
         let name = Quote.sqlString(database)
         let query = """
             SELECT CONCAT('`', user, '`@`', host, '`') FROM mysql.db WHERE \(name) LIKE db AND create_priv = 'Y'
             ORDER BY user <> \(name) LIMIT 1
             """
-        // The name becomes part of a `sed` command on this host.
+        // The name comes from the old server, and becomes part of the dump.
         let account = try await sql.value(query, on: target)
         let bytes = account.utf8.filter { $0.isAlphanumeric || "`@%._-".utf8.contains($0) }
         return bytes.isEmpty ? "CURRENT_USER" : String(decoding: bytes, as: UTF8.self)

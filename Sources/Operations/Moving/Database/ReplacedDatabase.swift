@@ -1,3 +1,5 @@
+import DataStores
+import Engines
 import Escaping
 import FoundationEssentials
 import Import
@@ -69,8 +71,7 @@ struct ReplacedDatabase: Sendable {
     private func refuseForeignKeys() async throws {
         let query = """
             SELECT CONCAT(constraint_schema, '.', table_name) FROM information_schema.referential_constraints
-            WHERE BINARY unique_constraint_schema = \(Quote.sqlString(database))
-                AND BINARY constraint_schema <> \(Quote.sqlString(database))
+            WHERE \(TableMove.isForeignKey(into: database))
             """
         let table = try await sql.value(query, on: side)
         guard !table.isEmpty else { return }
@@ -95,7 +96,7 @@ struct ReplacedDatabase: Sendable {
     private func setAside(_ tables: [DatabaseTable]) async throws {
         let creation = "CREATE DATABASE \(Quote.sqlName(aside)) CHARACTER SET utf8mb4;"
         let dropping = try await triggerDrops(of: tables)
-        try await run(creation + dropping + Self.renaming(tables, from: database, to: aside))
+        try await run(creation + dropping + TableMove(from: database, to: aside, only: tables.map(\.name)).statements)
     }
 
     private func triggerDrops(of tables: [DatabaseTable]) async throws -> String {
@@ -106,14 +107,6 @@ struct ReplacedDatabase: Sendable {
         let names = Set(tables.map(\.name))
         let triggers = try await sql.rows(query, on: side).filter { $0.count == 2 && names.contains($0[1]) }
         return triggers.map { "DROP TRIGGER \(Quote.sqlName(database)).\(Quote.sqlName($0[0]));" }.joined()
-    }
-
-    private static func renaming(_ tables: [DatabaseTable], from source: String, to target: String) -> String {
-        let moves: [String] = tables.map { table in
-            let name = Quote.sqlName(table.name)
-            return "\(Quote.sqlName(source)).\(name) TO \(Quote.sqlName(target)).\(name)"
-        }
-        return "RENAME TABLE \(moves.joined(separator: ", "));"
     }
 
     /// Restores the database, and returns the error for the operator.
@@ -127,7 +120,7 @@ struct ReplacedDatabase: Sendable {
                 do { try await load(schemaFile) } catch { schemaError = error }
                 let emptied = try await tables(of: database).map(\.dropStatement).joined()
                 try await run("USE \(Quote.sqlName(database)); SET foreign_key_checks = 0; \(emptied)")
-                try await run(Self.renaming(kept, from: aside, to: database))
+                try await run(TableMove(from: aside, to: database).statements)
             }
             let dropping = try await triggerDrops(of: tables(of: database))
             try await run(dropping)
@@ -145,14 +138,10 @@ struct ReplacedDatabase: Sendable {
 
     /// The definitions may have come from the old server, so the estate loads them with the rights of the database's owner.
     private func load(_ file: String, options: [String] = []) async throws {
-        var reading = Command("cat", [file])
-        if side == .estate {
-            let edit = try await DumpTransfer(sql: sql, database: database).definerEdit()
-            reading = Command("env", ["LC_ALL=C", "sed", "-E", edit, file])
-        }
+        var edits: [DumpEditor.Edit] = []
+        if side == .estate { edits = [.definer(try await DumpTransfer(sql: sql, database: database).definer())] }
         let client = try sql.contentClient(of: database, on: side, options: options)
-        let pipeline = MoveContext.pipeline([reading, client])
-        try await context.check(pipeline, "loading \(file) in \(place) failed")
+        try await context.load(Command("cat", [file]), editing: edits, by: client, "loading \(file) in \(place) failed")
     }
 
     private func discard() async throws {

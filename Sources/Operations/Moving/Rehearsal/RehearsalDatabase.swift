@@ -1,5 +1,8 @@
+import DataStores
+import Engines
 import Escaping
 import Estate
+import Hosts
 import Import
 import Planning
 import Systems
@@ -20,13 +23,13 @@ struct RehearsalDatabase {
 
     func start(behind gateway: RehearsalContainers.Gateway) async throws {
         let what = "starting the rehearsal's temporary MariaDB failed"
-        try await install()
+        let temporary = try await install()
         let address = context.request.rehearsal.serviceAddress
         try await context.check(
             gateway.inside(Command("ip", ["address", "add", "\(address)/32", "dev", "eth0"])),
             what
         )
-        let server = gateway.inside(Command("/usr/sbin/mariadbd", try await serverOptions(address: address)))
+        let server = gateway.inside(temporary.command(options: try await serverOptions(address: address)))
         let unit = RehearsalSpace.databaseUnit
         var options = ["--quiet", "--collect", "--unit=\(unit)", "--property=KillSignal=SIGKILL"]
         if let zone = accounts.first?.timezone, !TimeZoneReader.isOffset(zone) { options.append("--setenv=TZ=\(zone)") }
@@ -74,30 +77,25 @@ struct RehearsalDatabase {
     }
 
     /// Creates the data directory. It checks the free space first, because a full disk would stop the real database.
-    private func install() async throws {
+    private func install() async throws -> TemporaryMariaDB {
         let names = databases.map(Quote.sqlString).joined(separator: ", ")
         let size =
             "SELECT SUM(data_length + index_length) FROM information_schema.tables WHERE table_schema IN (\(names))"
         let bytes = Int(try await query(size, at: source).first ?? "") ?? 0
         let megabytes = (bytes >> 20) * 3 / 2 + 300
-        let script = #"""
-            install -d -o mysql -g mysql -m 700 "$0"
-            [ $(df -m --output=avail "$0" | tail -n 1) -gt "$1" ] || { echo "$0 needs $1 MB free" >&2; exit 1; }
-            mariadb-install-db --no-defaults --user=mysql --datadir="$0/data" --skip-test-db --skip-name-resolve >&2
-            """#
-        let command = Command("sh", ["-ec", script, directory, "\(megabytes)"], timeout: 300)
-        try await context.check(command.whileProgressing, "creating the rehearsal's temporary MariaDB failed")
+        let what = "creating the rehearsal's temporary MariaDB failed"
+        guard try FileSystem.facts(HostFile.parent(of: directory)).available >> 20 > megabytes else {
+            throw Failure(.failed, what, words: "\(directory) needs \(megabytes) MB free", next: MoveContext.again)
+        }
+        let temporary = try TemporaryMariaDB(in: directory, ownedLike: source)
+        try await temporary.install()
+        return temporary
     }
 
     /// The server imitates the estate's settings, and the defaults that the router gives the database's owner.
     private func serverOptions(address: String) async throws -> [String] {
-        var copied = ["character_set_collations", "innodb_snapshot_isolation"]
-        var options = [
-            "--no-defaults", "--user=mysql", "--datadir=\(directory)/data", "--socket=\(socket)",
-            "--pid-file=\(directory)/pid", "--bind-address=\(address)", "--port=3306", "--skip-name-resolve",
-            "--skip-log-bin", "--event-scheduler=OFF", "--max-allowed-packet=256M",
-            "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
-        ]
+        var copied = ["character_set_collations", "innodb_snapshot_isolation", "innodb_strict_mode"]
+        var options = ["--skip-networking=0", "--bind-address=\(address)", "--port=3306"]
         if let zone = accounts.first?.timezone, TimeZoneReader.isOffset(zone) {
             options.append("--default-time-zone=\(zone)")
         }
@@ -111,19 +109,15 @@ struct RehearsalDatabase {
         } else {
             copied += ["character_set_server", "collation_server"]
         }
-        let names = copied.map(Quote.sqlString).joined(separator: ", ")
-        let rows = try await query("SHOW GLOBAL VARIABLES WHERE Variable_name IN (\(names))", at: source)
-        return options + rows.map { "--" + $0.replacingBytes("\t", with: "=") }
+        return try await options + MariaDBServer(socket: source).options(copying: copied)
     }
 
     private func load(_ name: String) async throws {
         let options = ["--single-transaction", "--skip-add-locks", "--routines", "--hex-blob", "--databases", name]
         let dump = Command("mariadb-dump", Self.login("root", at: source) + options)
-        let withoutDefiners = #"/^(\/\*!5|CREATE DEFINER)/s/DEFINER=`[^`]*`@`[^`]*`/DEFINER=CURRENT_USER/"#
-        let filter = Command("env", ["LC_ALL=C", "sed", "-E", "-e", "1{/sandbox/d}", "-e", withoutDefiners])
         let client = Self.client(at: socket, user: context.request.owners[name] ?? name)
         let what = "copying the database \(name) for the rehearsal failed"
-        try await context.check(MoveContext.pipeline([dump, filter, client]), what)
+        try await context.load(dump, editing: [.definer("CURRENT_USER")], by: client, what)
     }
 
     @discardableResult
