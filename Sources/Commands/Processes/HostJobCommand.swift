@@ -16,7 +16,7 @@ struct HostJobCommand: AsyncParsableCommand {
     static var jobs: [any HostJob.Type] {
         [
             BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self,
-            HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self,
+            HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self, MariaDBLoad.self,
         ]
     }
 

@@ -6,6 +6,7 @@ import Testing
 extension FakeEstate {
     /// The commands that succeed, print nothing and change no state. Each is a part of the command line or of its input.
     private static let silentCommands: [String] = [
+        "readlink /proc/",
         // Drains and upgrades
         "docker ps --format",
         "\ndownload'",
