@@ -36,7 +36,7 @@ final class HostPlaceTests: Sendable {
 
     private var jobPlaces: JobPlaces {
         var places = JobPlaces()
-        places.docker = "true"
+        places.otherDocker = "true"
         places.root = root
         return places
     }

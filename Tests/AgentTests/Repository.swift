@@ -61,7 +61,7 @@ struct Repository {
         var places = JobPlaces()
         places.program = "\(Project.root)/.build/debug/trivet"
         places.restic = program
-        places.docker = "true"
+        places.otherDocker = "true"
         places.root = directory
         return places
     }

@@ -5,7 +5,7 @@ import Hosts
 import Systems
 
 /// An upgrade installs the program minutes before it restarts the agent. Until then, the previous version's agent starts
-/// its scheduled backups with this command.
+/// its jobs with this command, and reads their logs as text.
 struct BackupJobCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup-job",
@@ -18,12 +18,9 @@ struct BackupJobCommand: AsyncParsableCommand {
 
     func run() async throws {
         let job = try StatusCoding.decoder().decode(BackupJobRequest.self, from: Data(request.utf8))
-        let log: @Sendable (String) -> Bool = { (try? StandardStreams.write(Array("\($0)\n".utf8))) != nil }
-        let context = HostJobContext<BackupEvent>(deliver: { log(HostJobMessage<BackupJobRequest>.event($0).line) })
-        do {
-            _ = try await job.run(in: context)
-        } catch let failure as JobFailure {
-            _ = log(failure.words)
+        let say: @Sendable (String) -> Void = { try? StandardStreams.write(Array("\($0)\n".utf8)) }
+        do { try await job.run(log: JobLog(say)) } catch let failure as JobFailure {
+            say(failure.words)
             throw SilentExit(status: BackupJobRequest.exitStatus(for: failure))
         }
     }

@@ -15,16 +15,21 @@ extension BackupJobRequest: HostJob {
 
     package func command() throws -> Command { try command(program: places.program, timeout: 60) }
 
-    /// SIGTERM cancels the job, so that it can remove its temporary data.
     package func run(in job: HostJobContext<BackupEvent>) async throws -> NoReply {
-        let context = JobContext(request: self, log: JobLog.reporting { job.report($0) })
+        try await run(log: JobLog.reporting { job.report($0) })
+        return NoReply()
+    }
+
+    /// SIGTERM cancels the job, so that it can remove its temporary data.
+    package func run(log: JobLog) async throws {
+        let context = JobContext(request: self, log: log)
         signal(SIGTERM, SIG_IGN)
         let work = Task { try await BackupWork(context: context).perform() }
         let termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
         termination.setEventHandler { work.cancel() }
         termination.resume()
         defer { termination.cancel() }
-        guard case .failure(let error) = await work.result else { return NoReply() }
+        guard case .failure(let error) = await work.result else { return }
         throw work.isCancelled ? JobFailure(128 + Int(SIGTERM), "the job was stopped") : JobFailure(error)
     }
 }

@@ -37,7 +37,8 @@ package struct JobPlaces: Sendable, Codable {
     package var program = HostPaths.binary
     /// The wrapper that runs restic on the estate's repository.
     package var restic = BackupCommands.restic
-    package var docker = "/usr/bin/docker"
+    /// Docker's program, or nil for that of a host. An agent of `323c537a` does not send it.
+    package var otherDocker: String?
     package var databaseSocket = DatabaseNames.socket
     package var databaseFiles = DatabaseNames.data
     /// PostgreSQL's programs and files, or nil for those of a member.
@@ -47,6 +48,7 @@ package struct JobPlaces: Sendable, Codable {
 
     package init() {}
 
+    var docker: String { otherDocker ?? "/usr/bin/docker" }
     /// The directory for a volume's sampled files, or for a temporary database server.
     var scratch: String { "\(root)/var/lib/trivet/proof" }
     /// The directory for the copies of files that change during their backup.

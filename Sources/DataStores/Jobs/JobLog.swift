@@ -9,12 +9,13 @@ package struct JobLog: Sendable {
     var say: @Sendable (String) -> Void
     private var report: @Sendable (BackupEvent) -> Void
 
-    /// Creates a log for a person, which shows no progress.
+    /// Creates a log of plain text, which shows no amounts.
     package init(_ say: @escaping @Sendable (String) -> Void) {
         self.say = say
         report = { event in
             if case .warning(let text) = event { say(BackupRecord.warningPrefix + text) }
             if case .lockWait(let text?) = event { say(text) }
+            if case .stage(let stage) = event { say("stage: \(stage.name) \(stage.text)") }
         }
     }
 

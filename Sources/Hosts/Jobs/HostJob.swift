@@ -4,7 +4,8 @@ package import Planning
 /// Work that Trivet's own program does on a host, as `trivet host-job NAME`. The conforming value is the request.
 ///
 /// The request and any data arrive on standard input, so they may contain secrets. The job responds with one
-/// ``HostJobMessage`` per line. Both ends run the same build, so the types can change freely.
+/// ``HostJobMessage`` per line. The operator's machine starts its own build, so those types can change freely. An agent
+/// starts the installed program, which is newer during an upgrade, so a key that is added to its requests is optional.
 package protocol HostJob: Sendable, Codable {
     /// A report of progress.
     associatedtype Event: Sendable, Codable = Never
