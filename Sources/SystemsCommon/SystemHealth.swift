@@ -4,6 +4,8 @@ package import Planning
 package struct SystemHealth: Sendable, Equatable, Codable {
     /// The current problems. Each is one sentence that names the host.
     package var problems: [String]
+    /// Those of the problems that only say that some data has no reliable backup, or nil if there are none.
+    package var gaps: [String]?
     /// Warnings about conditions that will become problems if they are ignored.
     package var notes: [String]
     /// The reason why the estate is not fault-tolerant right now, if any.

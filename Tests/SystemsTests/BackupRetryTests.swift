@@ -116,7 +116,8 @@ import Testing
     }
 
     @Test func `an inconsistent backup is a problem until the next consistent one`() throws {
-        let torn = try attempt(on: "a", 0...10, status: 0, "warning: \(BackupRecord.changingWarning)")
+        let event = #"{"event":{"_0":{"inconsistency":{"_0":"\#(BackupRecord.changingWarning)"}}}}"#
+        let torn = try attempt(on: "a", 0...10, status: 0, event)
         let whole = try attempt(on: "b", 20...30, status: 0)
         #expect(estate([torn]).problems(now: noon) == ["backup of volume/pages: \(BackupRecord.changingWarning)"])
         #expect(estate([torn]).warnings.isEmpty && estate([torn, whole]).problems(now: noon).isEmpty)

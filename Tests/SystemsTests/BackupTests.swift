@@ -287,6 +287,15 @@ import Testing
         #expect(record.problem == "stage: swapped\nit broke")
     }
 
+    @Test func `much other output hides neither the rows nor the inconsistency`() throws {
+        let noise: [BackupEvent] = (0..<30).flatMap { [BackupEvent.warning("view \($0)"), .output("9 rows restored")] }
+        let events: [BackupEvent] = [.rows(3)] + noise + [.inconsistency("it changed")]
+        let log: String = ([Self.head] + (try events.map(Self.line))).joined(separator: "\n")
+        let record = try #require(BackupRecord(log: log, host: "a", isAlive: false))
+        #expect(record.rows == 3)
+        #expect(record.inconsistency == "it changed" && record.warnings?.first == "it changed")
+    }
+
     @Test func `a short name matches databases and volumes, and a qualified name matches one item`() {
         let items = ["db/forum", "volume/forum", "volume/site_pages"].compactMap(BackupItem.init)
         #expect(BackupItem.named("site_pages", among: items).map(\.rawValue) == ["volume/site_pages"])

@@ -49,8 +49,8 @@ struct HostDataTests {
         #expect(EstateBackups(hosts: [host], settings: settings).problems(now: Date()).isEmpty)
         #expect(EstateBackups(hosts: [host], missing: ["merlin": "off"], settings: settings).silentHosts.count == 1)
         host.unsaved = ["/ is not backed up"]
-        let problems: [String] = EstateBackups(hosts: [host], settings: settings).problems(now: Date())
-        #expect(problems == ["/ is not backed up"] && EstateBackups.isGap(problems[0]))
+        let backups = EstateBackups(hosts: [host], settings: settings)
+        #expect(backups.problems(now: Date()) == ["/ is not backed up"] && backups.gaps == ["/ is not backed up"])
     }
 
     private static func service(writing path: String) throws -> Docker.Service {

@@ -25,6 +25,17 @@ struct SafeguardsTests {
         #expect(verdict(hasData: true, waives: nil).problems == usual)
     }
 
+    @Test func `a failed backup delays a change whatever its error says, and data without a backup does not`() {
+        let (gap, failure) = ("/ is not backed up", "backing up db/forum failed on kestrel: it was not backed up")
+        var health = SystemHealth(problems: [failure, gap])
+        health.gaps = [gap]
+        var host = HostStatus(name: "kestrel", address: "10.0.0.2", answered: true)
+        host.health[BackupsSystem.name] = health
+        let judged = Verdict.judge(hosts: [host], services: [], routes: [])
+        #expect(judged.problems.contains(gap))
+        #expect(judged.faults.contains(failure) && !judged.faults.contains(gap))
+    }
+
     @Test(arguments: ["", "monitoring: off\n"])
     func `the estate file can turn backups and alerts off`(rest: String) throws {
         let text = "estate: tern\nhosts: { box: local }\nbackup: off\nnotify: off\n\(rest)"

@@ -39,8 +39,7 @@ actor BackupController: Service {
         var stores = AllStores.all
     }
 
-    nonisolated let problems = ObservableValue<[String]>([])
-    nonisolated let warnings = ObservableValue<[String]>([])
+    nonisolated let health = ObservableValue(SystemHealth())
     /// The time of each item's latest backup, for the metrics.
     nonisolated let times = ObservableValue<[BackupItem: Date]>([:])
     private let runner: BackupRunner
@@ -83,8 +82,7 @@ actor BackupController: Service {
     private func forget() {
         listing = nil
         frozen = [:]
-        problems.put([])
-        warnings.put([])
+        health.put(SystemHealth())
         times.put([:])
     }
 
@@ -169,8 +167,10 @@ actor BackupController: Service {
         let now = TaskClock.date
         let assignments = await prepareJobs(for: estate, settings: settings, now: now)
         for assignment in assignments { await dependencies.start(assignment.job, assignment.host) }
-        problems.put(estate.problems(now: now))
-        warnings.put(estate.warnings)
+        var found = SystemHealth(problems: estate.problems(now: now), notes: estate.warnings)
+        if !found.problems.isEmpty { found.next = "trivet backup    shows the state of each backup" }
+        if !estate.gaps.isEmpty { found.gaps = estate.gaps }
+        health.put(found)
         times.put(estate.items.reduce(into: [:]) { $0[$1] = estate.saved($1) })
         // A swap requests a backup of its new data, which should start as soon as the swap has finished.
         let awaitsSwap = estate.wanted.contains { wish in

@@ -125,18 +125,16 @@ struct BackupsPart: AgentPart {
     }
 
     func health() async -> SystemHealth? {
-        let problems = controller.problems.value
-        let next = problems.isEmpty ? nil : "trivet backup    shows the state of each backup"
-        let health = SystemHealth(problems: problems, notes: controller.warnings.value, next: next)
+        let health = controller.health.value
         return health == SystemHealth() ? nil : health
     }
 
     func metrics(_ page: inout MetricsPage) async {
         let times = controller.times.value.sorted { $0.key < $1.key }
-        guard !times.isEmpty || !controller.problems.value.isEmpty else { return }
+        guard !times.isEmpty || !controller.health.value.problems.isEmpty else { return }
         page.family("trivet_backup_saved_timestamp_seconds", "gauge", "When the newest complete backup started.")
         for (item, time) in times { page.sample([("what", "\(item)")], Int(time.timeIntervalSince1970)) }
         page.family("trivet_backup_problems", "gauge", "Backups that are late or fail.")
-        page.sample([], controller.problems.value.count)
+        page.sample([], controller.health.value.problems.count)
     }
 }

@@ -65,10 +65,8 @@ struct TreeBackup {
         let began: Date = try await tree.flush()
         _ = try await read(tags: [item.rawValue, BackupCatalog.changingTag])
         _ = try await tree.invalidateChanges(since: began)
-        context.log.warn(
-            "\(BackupRecord.changingWarning), because \(cause.visible). Free disk space, or dump its databases and "
-                + "list their files under `backup.without`"
-        )
+        let advice = "Free disk space, or dump its databases and list their files under `backup.without`"
+        context.log.report(.inconsistency("\(BackupRecord.changingWarning), because \(cause.visible). \(advice)"))
     }
 
     private mutating func saveMoment(from draft: String, readSince began: Date) async throws -> Outcome {

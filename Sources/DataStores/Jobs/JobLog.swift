@@ -7,15 +7,18 @@ import Systems
 package struct JobLog: Sendable {
     /// Takes text from the job or from one of its programs.
     var say: @Sendable (String) -> Void
-    private var report: @Sendable (BackupEvent) -> Void
+    private(set) var report: @Sendable (BackupEvent) -> Void
 
     /// Creates a log of plain text, which shows no amounts.
     package init(_ say: @escaping @Sendable (String) -> Void) {
         self.say = say
         report = { event in
-            if case .warning(let text) = event { say(BackupRecord.warningPrefix + text) }
-            if case .lockWait(let text?) = event { say(text) }
-            if case .stage(let stage) = event { say("stage: \(stage.name) \(stage.text)") }
+            switch event {
+            case .warning(let text), .inconsistency(let text): say(BackupRecord.warningPrefix + text)
+            case .lockWait(let text?): say(text)
+            case .stage(let stage): say("stage: \(stage.name) \(stage.text)")
+            default: break
+            }
         }
     }
 
@@ -40,6 +43,7 @@ package struct JobLog: Sendable {
     /// Reports the rows of a restore test, and fails it if they are fewer than half of those in the previous test.
     func confirm(rows: Int, details: String = "", previous: Int?) throws {
         let comparison = previous.map { ", \($0) in the previous test" } ?? ""
+        report(.rows(rows))
         say("\(rows)\(BackupRecord.rowCountMarker)\(details)\(comparison)")
         if rows < ((previous ?? 0) + 1) / 2 { throw JobFailure(BackupCommands.Status.differs) }
     }

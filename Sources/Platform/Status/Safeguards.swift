@@ -1,5 +1,3 @@
-import Systems
-
 /// Whether backups and notifications are configured on a host.
 package struct Safeguards: Sendable, Equatable, Codable {
     package var hasBackups: Bool
@@ -66,6 +64,7 @@ extension EstateStatus {
 extension Verdict {
     /// The problems without missing backups and alerts, which are no reason to postpone a change.
     package var faults: [String] {
-        problems.filter { $0 != Safeguards.noBackups && $0 != Safeguards.noAlerts && !EstateBackups.isGap($0) }
+        let lasting: [String] = [Safeguards.noBackups, Safeguards.noAlerts] + (gaps ?? [])
+        return problems.filter { !lasting.contains($0) }
     }
 }

@@ -10,6 +10,8 @@ package struct Verdict: Sendable, Equatable, Codable {
     package var problems: [String]
     /// The first line of `trivet status`. It starts with `all is well` if there are no problems.
     package var line: String
+    /// See ``SystemHealth/gaps``.
+    package var gaps: [String]?
 
     /// The verdict followed by one line per problem, for use in error messages.
     package var lineWithProblems: String { ([line] + problems).joined(separator: "\n") }
@@ -60,11 +62,13 @@ package struct Verdict: Sendable, Equatable, Codable {
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
         let count = problems.count == 1 ? "1 problem" : "\(problems.count) problems"
         let first = problems.isEmpty ? "all is well" : "not healthy (\(count))"
+        let gaps: [String] = hosts.flatMap(\.healthReports).flatMap { $0.gaps ?? [] }
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
-            line: "\(first); \(mayLose ? services.toleranceSentence : refusal)"
+            line: "\(first); \(mayLose ? services.toleranceSentence : refusal)",
+            gaps: gaps.isEmpty ? nil : gaps
         )
     }
 

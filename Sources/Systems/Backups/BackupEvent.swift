@@ -13,6 +13,10 @@ package enum BackupEvent: Sendable, Equatable, Codable {
     case amount(String)
     /// Something that the job has left out without failing.
     case warning(String)
+    /// The warning that a backup does not show its files at one moment.
+    case inconsistency(String)
+    /// The number of rows that a restore test has found.
+    case rows(Int)
     /// The job waits for a repository lock, as described. With nil it no longer does.
     case lockWait(String?)
     /// The Unix time of the snapshot that a volume's backup reads.

@@ -97,6 +97,9 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     package var words: String
     /// Things that the job left out without failing, such as a broken view.
     package var warnings: [String]?
+    /// The one of the warnings which says that the backup does not show its files at one moment.
+    package var inconsistency: String?
+    private var countedRows: Int?
     /// Set while the job waits for a repository lock, as in "waiting for lock 7308b3b5 of process 19250 on merlin, …".
     package var lockWait: String?
     /// How far the restore of a dump has come.
@@ -109,19 +112,19 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     private enum CodingKeys: String, CodingKey {
         case host, job, began, ended, status, isRunning
         case progress = "share"
-        case read, added, words, warnings, lockWait, stage, amount, moment
+        case read, added, words, warnings, inconsistency, countedRows, lockWait, stage, amount, moment
     }
 
     /// The number of rows in a database that was restored as a test.
     package var rows: Int? {
         let counted = words.split(separator: "\n").last { $0.contains(Self.rowCountMarker) }
-        return counted?.split(separator: " ").first.flatMap { Int($0) }
+        return countedRows ?? counted?.split(separator: " ").first.flatMap { Int($0) }
     }
 
     package static let begin = "JOB"
     package static let end = "END"
-    /// The text that follows the row count in a log. It must not change, because stored logs and records from other
-    /// agents have no other field for the count.
+    /// The text that follows the row count in a log. It must not change, because the logs and records of `323c537a`
+    /// have no other field for the count.
     package static let rowCountMarker = " rows restored"
     package static let warningPrefix = "warning: "
     /// The start of the warning about a backup that does not show its files at one moment.
@@ -163,6 +166,8 @@ package struct BackupRecord: Sendable, Equatable, Codable {
                 said.append(nil)
             case .amount(let text): amount = text
             case .warning(let text): warned.append(text)
+            case .inconsistency(let text): (inconsistency, warned) = (text, [text] + warned)
+            case .rows(let count): countedRows = count
             case .lockWait(let text): lockWait = text
             case .moment(let seconds): moment = moment ?? Date(timeIntervalSince1970: seconds)
             // An amount ends with its stage.

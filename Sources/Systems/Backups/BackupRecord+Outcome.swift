@@ -20,9 +20,6 @@ extension BackupRecord {
     var isComplete: Bool { isSave && !isRunning && problem == nil }
     package var isPartial: Bool { isSave && status == Self.partialStatus && problem != nil }
 
-    /// The warning of a backup that does not show its files at one moment.
-    package var inconsistency: String? { warnings?.first { $0.hasBytePrefix(Self.changingWarning) } }
-
     /// The job's end time, or its start time if the end is unknown.
     var lastMoment: Date { ended ?? began }
 

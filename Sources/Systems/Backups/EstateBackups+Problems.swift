@@ -1,5 +1,4 @@
 import EngineTypes
-import Escaping
 import Estate
 package import FoundationEssentials
 package import Planning
@@ -21,18 +20,16 @@ extension EstateBackups {
                 last.cause.map { "\(last.job) failed on \(last.host): \($0)" }
             }
         }
-        return items.compactMap { problem(of: $0, schedule, now: now) } + maintenance + unsaved + inconsistent
+        return items.compactMap { problem(of: $0, schedule, now: now) } + maintenance + gaps
     }
 
-    /// Whether a problem only says that some data has no reliable backup. That lasts until the operator acts.
-    package static func isGap(_ problem: String) -> Bool {
-        problem.containsBytes(" not backed up") || problem.containsBytes(BackupRecord.changingWarning)
-    }
+    /// The problems that only say that some data has no reliable backup. They last until the operator acts.
+    package var gaps: [String] { unsaved + inconsistent }
 
     /// Things that the operator should know although the backups work.
     package var warnings: [String] {
         let place = placeWarning.map { [$0] } ?? []
-        let ofItems: [String] = items.flatMap(warnings(of:)).filter { !$0.containsBytes(BackupRecord.changingWarning) }
+        let ofItems: [String] = items.flatMap(warnings(of:))
         let waits = records.compactMap { record in record.lockWait.map { "\(record.job) on \(record.host) is \($0)" } }
         return [place, ofItems, undumpedWarnings, waits, suspensionWarnings].flatMap(\.self)
     }
@@ -70,7 +67,7 @@ extension EstateBackups {
     private func warnings(of item: BackupItem) -> [String] {
         let last = attempts(at: item).last(where: \.isComplete)
         let isCurrent = last.map { $0.lastMoment >= saved(item) ?? .distantPast } ?? false
-        let ofBackup = (isCurrent ? last?.warnings : nil) ?? []
+        let ofBackup: [String] = ((isCurrent ? last?.warnings : nil) ?? []).filter { $0 != last?.inconsistency }
         var ofTest = proof(of: item)?.warnings ?? []
         if let test = proof(of: item), test.isUntested { ofTest.append(BackupRecord.oneLine(test.problem ?? "")) }
         return ofBackup.map { "backup of \(item): \($0)" } + ofTest.map { "restore test of \(item): \($0)" }
