@@ -16,6 +16,13 @@ import Testing
         #expect(HostFile.text(root["pages/index"]) == "old")
     }
 
+    @Test(.recordedCommands) func `restored files get their name only once they are on the disk`() async throws {
+        let root = try ScratchDirectory(["restored": "then"])
+        RecordedCommands.current.respond { _ in CommandResult(status: 1) }
+        await #expect(throws: Failure.self) { try await Renames.move(root["restored"], toFreeName: root["page"]) }
+        #expect(RecordedCommands.current.all.map(\.executable) == ["sync"])
+    }
+
     @Test func `a name that has been taken meanwhile is reported, and keeps its files`() async throws {
         let root = try ScratchDirectory(["restored": "then", "page": "now"])
         let failure = await #expect(throws: JobFailure.self) {

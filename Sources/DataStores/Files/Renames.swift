@@ -1,3 +1,4 @@
+import Escaping
 import Hosts
 import Planning
 import Systems
@@ -8,8 +9,15 @@ enum Renames {
         try await Shell.check(Command("mv", ["-T", "--", origin, target]).whileProgressing)
     }
 
-    /// Throws if the name is taken. Some versions of `mv` then do nothing and succeed.
+    /// Writes a directory's file system to the disk, so that a crash leaves no incomplete files under their final name.
+    static func flush(_ directory: String) async throws {
+        try await Shell.check(Command("sync", ["-f", "--", directory], timeout: 3600))
+    }
+
+    /// Renames new files once they are on the disk. Throws if the name is taken, although some versions of `mv` then do
+    /// nothing and succeed.
     static func move(_ origin: String, toFreeName target: String) async throws {
+        try await flush(Paths.directory(of: origin))
         let moving = try await Shell.run(Command("mv", ["-nT", "--", origin, target]).whileProgressing)
         guard Inode(origin) != nil else { return }
         throw Inode(target) == nil ? JobFailure(moving.errors) : JobFailure(BackupCommands.Status.present)

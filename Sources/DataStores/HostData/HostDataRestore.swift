@@ -48,10 +48,7 @@ struct HostDataRestore {
             if replacing { try await context.removeTree(copy) }
             guard Inode(copy) == nil else { throw JobFailure(BackupCommands.Status.present) }
             try HostFile.makeDirectory(Paths.directory(of: staging), mode: 0o700)
-            try await context.stage(restore, in: staging) { restored in
-                try await context.run(Command("sync", ["-f", staging]))
-                try await Renames.move(restored, toFreeName: copy)
-            }
+            try await context.stage(restore, in: staging) { try await Renames.move($0, toFreeName: copy) }
         }
     }
 }

@@ -125,7 +125,7 @@ extension HostPlace {
     private func moveEntries(of origin: String, to target: String) async throws {
         for tool in ["chown", "chmod"] { try await Shell.check(Command(tool, ["--reference=\(origin)", target])) }
         try await Shell.check(Self.entries(of: origin, ["-exec", "mv", "-t", target, "{}", "+"]))
-        try await Shell.check(Command("sync", ["-f", path], timeout: 3600))
+        try await Renames.flush(path)
     }
 
     private func note(_ phase: String) async throws {

@@ -37,6 +37,7 @@ struct VolumeRestore {
             // A file cannot be renamed into a volume with a quota.
             try await context.run(Command("cp", ["-aT", "--", restored, draft]))
             guard isInPlace else { return try await Renames.move(draft, toFreeName: named) }
+            try await Renames.flush(directory)
             try await Renames.exchange("\(volume)/\(path)", for: draft, keeping: named)
         } cleanup: { [context] in
             try? await context.removeTree(draft)
