@@ -39,19 +39,7 @@ struct BackupRunner: Sendable {
         }
         let command = try command(job, settings)
         try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
-        // Each start has its own file, because the unit of an earlier one may not have opened its request yet.
-        let request = "\(logs)/.request-\(UUID().uuidString)"
-        try HostFile.write(request, Array((command.input ?? "").utf8), mode: "0600", owner: nil, group: nil)
-        do {
-            try await start(job, running: [request, command.executable] + command.arguments)
-        } catch let failure as Planning.Failure where failure.kind != .timeout {
-            try? HostFile.remove(request)
-            throw failure
-        }
-    }
-
-    /// - Parameter arguments: the file with the request, and the command that reads it.
-    private func start(_ job: BackupJob, running arguments: [String]) async throws {
+        let arguments: [String] = [command.input ?? "", command.executable] + command.arguments
         var words = ""
         // Retry, because systemd keeps the previous job's unit loaded for a moment after it ends.
         for _ in 0..<20 {
@@ -88,7 +76,7 @@ struct BackupRunner: Sendable {
         printf '%s\\n' "$1"
         request=$2
         shift 2
-        { rm -f "$request"; "$@"; } < "$request"
+        printf %s "$request" | "$@"
         status=$?
         # restic does not wait for its ssh, which would leave the unit loaded.
         while pgrep -s 0 -x ssh > /dev/null; do sleep 0.1; done

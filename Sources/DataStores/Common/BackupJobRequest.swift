@@ -19,7 +19,7 @@ package struct BackupJobRequest: Sendable, Codable {
         places: JobPlaces = JobPlaces()
     ) {
         var settings = settings
-        // The request waits in a file until the job starts, and a server's address may contain a password.
+        // Every user of the host can read the unit's command line, and a server's address may contain a password.
         settings.target = settings.directory ?? ""
         settings.groups = nil
         settings.innerPaths = nil
