@@ -34,10 +34,8 @@ struct HostDataStore: ReplaceableStore {
         let job = try survey.command(program: JobPlaces().program)
         let options: [String] = ["--quiet", "--wait", "--pipe", "--collect", "--description=Trivet host data survey"]
         let words: [String] = options + ["--property=RuntimeMaxSec=30", "--", job.executable] + job.arguments
-        let result = try await Shell.check(Command("systemd-run", words, input: job.input, timeout: 5))
-        let output = HostJobOutput<HostDataSurvey>()
-        for line in result.errors.splitBytes(at: "\n") { _ = output.read(line) }
-        return try output.reply(from: survey.host, ifLost: Failure(.failed, "the survey of host data has no result"))
+        let result = try await Shell.run(Command("systemd-run", words, input: job.input, timeout: 5))
+        return try HostJobOutput<HostDataSurvey>.reply(in: result, from: survey.host)
     }
 
     func isValid(_ item: BackupItem) -> Bool { item.host.map(VolumeName.isValid) ?? false }

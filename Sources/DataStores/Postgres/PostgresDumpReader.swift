@@ -7,25 +7,11 @@ import Systems
 struct PostgresDumpReader: Sendable {
     typealias Source = @Sendable () async throws -> [UInt8]?
 
-    /// The formats that are not plain SQL, told by their first bytes.
-    private enum Format: CaseIterable {
-        case gzip, zstd, custom, tar
-
-        var start: [UInt8] {
-            switch self {
-            case .gzip: [0x1f, 0x8b]
-            case .zstd: [0x28, 0xb5, 0x2f, 0xfd]
-            case .custom: Array("PGDMP".utf8)
-            case .tar: Array("toc.d".utf8)
-            }
-        }
-    }
-
     let installation: PostgresInstallation
     /// Receives the messages of programs that have succeeded.
     let remark: @Sendable (String) -> Void
 
-    /// Reads a dump in any of pg_dump's formats. It may be compressed.
+    /// Reads a dump in any of pg_dump's formats, which it tells by their first bytes. It may be compressed.
     func read(_ source: @escaping Source, into sink: PostgresLoader.Sink) async throws {
         var start: [UInt8] = []
         while start.count < 5, let piece = try await source() { start += piece }
@@ -35,12 +21,16 @@ struct PostgresDumpReader: Sendable {
             return try await source()
         }
         let restore: [String] = [installation.path(of: "pg_restore"), "--create", "--file", "-"]
-        switch Format.allCases.first(where: { start.starts(with: $0.start) }) {
-        case .gzip?: try await read(whole, decompressedBy: ["gzip", "-dc"], into: sink)
-        case .zstd?: try await read(whole, decompressedBy: ["zstd", "-dcq"], into: sink)
-        case .custom?: try await convert(whole, by: restore, into: sink)
-        case .tar?: try await convert(whole, by: restore + ["--format", "tar"], into: sink)
-        case nil: while let bytes = try await whole() { try await sink(bytes) }
+        if start.starts(with: [0x1f, 0x8b]) {
+            try await read(whole, decompressedBy: ["gzip", "-dc"], into: sink)
+        } else if start.starts(with: [0x28, 0xb5, 0x2f, 0xfd]) {
+            try await read(whole, decompressedBy: ["zstd", "-dcq"], into: sink)
+        } else if start.starts(with: "PGDMP".utf8) {
+            try await convert(whole, by: restore, into: sink)
+        } else if start.starts(with: "toc.d".utf8) {
+            try await convert(whole, by: restore + ["--format", "tar"], into: sink)
+        } else {
+            while let bytes = try await whole() { try await sink(bytes) }
         }
     }
 

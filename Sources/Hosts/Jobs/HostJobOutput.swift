@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 import Synchronization
 
@@ -8,6 +9,14 @@ package final class HostJobOutput<Job: HostJob>: Sendable {
     private let strayLines = Mutex<[String]>([])
 
     package init() {}
+
+    /// Returns the reply of a job that has ended, and drops its events.
+    package static func reply(in result: CommandResult, from host: String) throws -> Job.Reply {
+        let output = HostJobOutput<Job>()
+        for line in result.errors.splitBytes(at: "\n") { _ = output.read(line) }
+        let what = "the \(Job.name) job ended with status \(result.status), and without a result"
+        return try output.reply(from: host, ifLost: Failure(.failed, what, next: "run the same command again"))
+    }
 
     /// Returns the event in this line, if it has one.
     package func read(_ line: String) -> Job.Event? {
