@@ -63,35 +63,33 @@ extension PostgresStore {
 
     package func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String? {
         let client = try await client(via: access)
-        let contents = try await client.contents()
-        guard contents.database(named: replacement.other) != nil else {
-            throw Self.absence(of: replacement.other, in: contents)
-        }
-        guard contents.database(named: replacement.name) != nil else { return nil }
+        guard try await hasCurrentData(for: replacement, by: client) else { return nil }
         let kept = Set(try await client.tables(of: replacement.other))
         let lost = try await client.tables(of: replacement.name).filter { !kept.contains($0) }
         return lost.isEmpty
             ? nil : "\(replacement.name) will lose \(lost.abridged), which \(replacement.other) does not have"
     }
 
-    private static func absence(of name: String, in contents: PostgresContents) -> Failure {
-        Failure.unknown("PostgreSQL has no database", [name], among: contents.databases.map(\.name))
+    /// Whether the database to replace exists. Throws if its replacement does not.
+    private func hasCurrentData(for replacement: Replacement, by client: PostgresClient) async throws -> Bool {
+        let contents = try await client.contents()
+        guard contents.database(named: replacement.other) != nil else {
+            let names: [String] = contents.databases.map(\.name)
+            throw Failure.unknown("PostgreSQL has no database", [replacement.other], among: names)
+        }
+        return contents.database(named: replacement.name) != nil
     }
 
     package func obstacle(to replacement: Replacement, via access: StoreAccess) -> String? { nil }
 
     package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
         let client = try await client(via: access)
-        let contents = try await client.contents()
-        guard contents.database(named: replacement.other) != nil else {
-            throw Self.absence(of: replacement.other, in: contents)
-        }
+        let exists = try await hasCurrentData(for: replacement, by: client)
         if let setup = PostgresCluster(try Self.spec(of: access.estate), in: access.estate).databases[replacement.name]
         {
             try await client.provide(replacement.other, as: setup)
             try await client.addExtensions(setup.extensions, to: replacement.other)
         }
-        let exists = contents.database(named: replacement.name) != nil
         return DatabaseRenaming(replacement: replacement, keepsOld: exists, client: client, access: access)
     }
 }

@@ -37,19 +37,15 @@ package struct VolumeStore: ReplaceableStore {
         let config = try context.volumeConfig()
         let path = "\(config.root)/volumes/\(item.volume)"
         let tree = try await FileTree(path, skipping: paths, repository: settings.directory)
-        guard config.engine == .directory else { return try await saveSnapshot(of: tree, item, config, context) }
-        try StorageRoot.enter(config)
-        guard FileSystem.isDirectory(path) else { throw JobFailure(BackupCommands.Status.missing) }
-        var backup = TreeBackup(item, tree: tree, volume: item.volume, context: context)
-        try await backup.run()
-    }
-
-    private func saveSnapshot(of tree: FileTree, _ item: BackupItem, _ config: VolumeConfig, _ context: JobContext)
-        async throws
-    {
+        if config.engine == .directory {
+            try StorageRoot.enter(config)
+            guard FileSystem.isDirectory(path) else { throw JobFailure(BackupCommands.Status.missing) }
+            var backup = TreeBackup(item, tree: tree, volume: item.volume, context: context)
+            return try await backup.run()
+        }
         // The snapshot is always mounted at the same path, so that restic recognises unchanged files.
         let place = "/run/trivet/saved/\(item.volume)/backup"
-        let options: [String] = ["--host", context.settings.estate, "--tag", "\(item)"]
+        let options: [String] = ["--host", settings.estate, "--tag", "\(item)"]
         let restic = context.repository.backup(of: place, options + tree.resticExclusions(at: place))
         let words: [String] = [item.volume, place, restic.executable] + restic.arguments
         let command = VolumeScripts(config: config).keeping("save_snapshot", words, within: 0)

@@ -107,9 +107,7 @@ struct DatabaseContainer {
     }
 
     func signal(_ signal: DumpSignal) async throws -> Bool {
-        var signal = signal
-        signal.root = root.path
-        return try await signal.run(in: HostJobContext())
+        try await signal.set(in: DumpMarkers(root: root.path))
     }
 
     /// Runs a job. Its output also goes to the file `log`, for tests that follow it.
