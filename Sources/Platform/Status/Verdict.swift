@@ -47,8 +47,7 @@ package struct Verdict: Sendable, Equatable, Codable {
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
         for route in routes where !idle.contains(route.service) { found.add(problem(of: route), as: .outage) }
         if database != nil || postgres != nil || services.contains(where: { $0.keepsFiles == true }) {
-            let safeguards: [Safeguards] = hosts.compactMap(\.safeguards)
-            found.add(safeguards.problems, as: .overdue)
+            found.add(hosts.compactMap(\.safeguards).problems, as: .overdue)
         }
         let problems = found.sorted
         let servicesMove = quorum.mayLoseAHost && hosts.allSatisfy(\.answered)
@@ -62,14 +61,18 @@ package struct Verdict: Sendable, Equatable, Codable {
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
         let count = problems.count == 1 ? "1 problem" : "\(problems.count) problems"
         let first = problems.isEmpty ? "all is well" : "not healthy (\(count))"
-        let gaps: [String] = hosts.flatMap(\.healthReports).flatMap { $0.gaps ?? [] }
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
             line: "\(first); \(mayLose ? services.toleranceSentence : refusal)",
-            gaps: gaps.isEmpty ? nil : gaps
+            gaps: listedGaps(of: hosts)
         )
+    }
+
+    private static func listedGaps(of hosts: [HostStatus]) -> [String]? {
+        let all: [String] = hosts.flatMap(\.healthReports).flatMap { $0.gaps ?? [] }
+        return all.isEmpty ? nil : all
     }
 
     private static func severity(of quorum: Quorum) -> ProblemList.Severity {
