@@ -10,6 +10,8 @@ package struct Verdict: Sendable, Equatable, Codable {
     package var problems: [String]
     /// The first line of `trivet status`. It starts with `all is well` if there are no problems.
     package var line: String
+    /// See ``SystemHealth/gaps``.
+    package var gaps: [String]?
 
     /// The verdict followed by one line per problem, for use in error messages.
     package var lineWithProblems: String { ([line] + problems).joined(separator: "\n") }
@@ -45,8 +47,7 @@ package struct Verdict: Sendable, Equatable, Codable {
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
         for route in routes where !idle.contains(route.service) { found.add(problem(of: route), as: .outage) }
         if database != nil || postgres != nil || services.contains(where: { $0.keepsFiles == true }) {
-            let safeguards: [Safeguards] = hosts.compactMap(\.safeguards)
-            found.add(safeguards.problems, as: .overdue)
+            found.add(hosts.compactMap(\.safeguards).problems, as: .overdue)
         }
         let problems = found.sorted
         let servicesMove = quorum.mayLoseAHost && hosts.allSatisfy(\.answered)
@@ -64,8 +65,14 @@ package struct Verdict: Sendable, Equatable, Codable {
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
-            line: "\(first); \(mayLose ? services.toleranceSentence : refusal)"
+            line: "\(first); \(mayLose ? services.toleranceSentence : refusal)",
+            gaps: listedGaps(of: hosts)
         )
+    }
+
+    private static func listedGaps(of hosts: [HostStatus]) -> [String]? {
+        let all: [String] = hosts.flatMap(\.healthReports).flatMap { $0.gaps ?? [] }
+        return all.isEmpty ? nil : all
     }
 
     private static func severity(of quorum: Quorum) -> ProblemList.Severity {
