@@ -95,6 +95,18 @@ import Testing
         #expect(estate.said.last == "site_web is running again")
     }
 
+    @Test func `a refused exchange restarts the services even if other volumes have appeared meanwhile`() async {
+        let estate = Self.estate { $0.usedFor = 1000 }
+        let failures = await Self.failures {
+            try await Self.replace(estate) {
+                estate.change { $0.volumes.insert("new\($0.usedFor)") }
+                return false
+            }
+        }
+        #expect(failures.map(\.kind) == [.refused])
+        #expect(estate.now.services["site_web"]?.replicas == 2)
+    }
+
     @Test func `a service that fails to restart is reported along with the finished replacement`() async {
         let estate = Self.estate()
         let failures = await Self.failures {

@@ -135,6 +135,21 @@ import Workspace
         #expect(!estate.now.heard.contains { $0.contains("--replicas 0") })
     }
 
+    @Test func `starts the services again if the first volume cannot be looked up`() async throws {
+        let estate = try estate { $0.backups.removeFirst() }
+        let person = FakeOperator(pressedControlC: {
+            estate.change { state in
+                guard state.services["forum_web"]?.replicas == 0 else { return }
+                state.troubles = Array(repeating: ("/v1/volumes", .requestIsLost), count: 20)
+            }
+            return false
+        })
+        await #expect(throws: Failure.self) { try await restore(estate, by: person) }
+        #expect(estate.said.contains("the data of forum is unchanged"))
+        #expect(restoredData(estate) == [])
+        #expect(isRunning(estate))
+    }
+
     @Test func `a name that a database has too means the stack only if the operator says so`() async throws {
         let (asked, scripted) = (try estate(), try estate())
         try await restore(asked, "forum")

@@ -67,21 +67,35 @@ struct ReplacementStep: SwapStep {
     }
 
     func exchange(via access: SwapAccess) async -> SwapResult {
-        let before: [BackupItem]? = try? await store.existingItems(via: access.store)
-        do {
-            if let checked { return .changed(try await checked.run()) }
-            // A part asks its store only now, because the earlier steps may have taken hours.
-            return .changed(try await store.prepare(replacement, via: access.store).run())
-        } catch {
-            var failure = Failure.of(error, while: "replacing \(replacement.name)")
-            // The advice for a single item would bring the data to different moments.
-            if case .part = role { failure.next = "run the same command again" }
+        let ready: any DataExchange
+        do { ready = try await prepared(via: access) } catch { return .unchanged(after: failure(error)) }
+        let before = await existingItems(via: access)
+        do { return .changed(try await ready.run()) } catch {
+            let cause = failure(error)
             // A request without a clear refusal may still take effect. A refused one may follow a lost success.
-            guard failure.kind == .refused || failure.kind == .invalid, let before else {
-                return .unknown(after: failure)
-            }
-            let after: [BackupItem]? = try? await store.existingItems(via: access.store)
-            return after == before ? .unchanged(after: failure) : .unknown(after: failure)
+            guard cause.kind == .refused || cause.kind == .invalid, before != nil else { return .unknown(after: cause) }
+            let after = await existingItems(via: access)
+            return after == before ? .unchanged(after: cause) : .unknown(after: cause)
         }
+    }
+
+    /// A part asks its store only now, because the earlier steps may have taken hours.
+    private func prepared(via access: SwapAccess) async throws -> any DataExchange {
+        if let checked { return checked }
+        return try await store.prepare(replacement, via: access.store)
+    }
+
+    /// Returns the items that exist under the replacement's three names, or nil if the store cannot list them.
+    private func existingItems(via access: SwapAccess) async -> [BackupItem]? {
+        let names: [String] = [replacement.name, replacement.other, replacement.aside]
+        let all: [BackupItem]? = try? await store.existingItems(via: access.store)
+        return all?.filter { names.contains($0.withoutHost.name) }
+    }
+
+    private func failure(_ error: any Error) -> Failure {
+        var failure = Failure.of(error, while: "replacing \(replacement.name)")
+        // The advice for a single item would bring the data to different moments.
+        if case .part = role { failure.next = "run the same command again" }
+        return failure
     }
 }
