@@ -159,6 +159,22 @@ import Workspace
         expectUntouched(estate)
     }
 
+    @Test func `a refusal of the first swap starts the services again with the image that fits their data`()
+        async throws
+    {
+        let estate = try estate()
+        let person = FakeOperator(pressedControlC: {
+            guard estate.now.services["site_web"]?.replicas == 0 else { return false }
+            #expect(estate.now.lock == "trivet update rollback --with-data")
+            estate.change { $0.databases = ["forum"] }
+            return false
+        })
+        let failure = await #expect(throws: Failure.self) { try await rollBack(estate, operator: person) }
+        #expect(failure?.kind == .refused)
+        #expect(estate.now.services.mapValues(\.replicas) == ["site_web": 2, "stats_reader": 1])
+        #expect(estate.now.updates[0].last?.isUndone == false)
+    }
+
     @Test func `a no and another operator's lock each leave the services alone`() async throws {
         let estate = try estate { $0.lock = "trivet apply" }
         let declined = await #expect(throws: Failure.self) {

@@ -4,7 +4,7 @@ import Planning
 struct SwapPlan: Sendable {
     /// The stack, service, volume or database that changes.
     var subject: String
-    /// The command's name in the lock and in the journal, such as `trivet restore`.
+    /// The command's name in the lock and in errors, such as `trivet restore`.
     var command: String
     /// The confirmation prompt, or nil if the operator has already agreed.
     var question: String?
@@ -20,6 +20,8 @@ struct SwapPlan: Sendable {
     var outcome: String?
     /// The sentences that tell the operator how to get out of an unfinished swap, other than by finishing it.
     var wayBack: String?
+    /// The name of the event in the journal, if it is not ``command``. Scripts rely on it, so it never changes.
+    var event: String?
 }
 
 extension SwapPlan {

@@ -119,7 +119,7 @@ extension SwapRunner {
         if !machine.isAbandoned, !outcome.isEmpty {
             let note = JournalNote(
                 who: dialogue.operatorName,
-                what: plan.command,
+                what: plan.event ?? plan.command,
                 subject: plan.subject,
                 detail: outcome
             )

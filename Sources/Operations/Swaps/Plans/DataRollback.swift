@@ -18,17 +18,14 @@ struct DataRollback: Workflow {
         var name: String { work.replacement.name }
     }
 
-    /// Puts the previous image back. The services then do not fit their data until the later steps have run.
+    /// Puts the previous image back. It comes last, so that the services can start as they were if the first swap of
+    /// data is refused.
     private struct ImageStep: SwapStep {
         let rollback: DataRollback
         /// The work on the data that the operator has seen.
         let agreed: [ItemRollback]
 
         private var name: String { rollback.unit.name }
-
-        func describe(via access: SwapAccess) async -> [String] {
-            ["  ~ \(name): the image that it had before \(LocalTime.text(rollback.point.time)) (\(rollback.versions))"]
-        }
 
         func check(via access: SwapAccess) async throws {
             let now = try await UpdateClient(context: access.context, hosts: access.hosts).units(name).first?.last
@@ -39,10 +36,8 @@ struct DataRollback: Workflow {
         }
 
         func exchange(via access: SwapAccess) async throws -> SwapResult {
-            try await UpdateClient(context: access.context, hosts: access.hosts).rollBackImage(
-                name,
-                from: rollback.last
-            )
+            let client = UpdateClient(context: access.context, hosts: access.hosts)
+            try await client.rollBackImage(name, from: rollback.last)
             return .changed(nil)
         }
     }
@@ -68,7 +63,7 @@ struct DataRollback: Workflow {
             let kept: String = point.items.map { replacement(of: $0.name).aside }.joined(separator: ", ")
             return SwapPlan(
                 subject: unit.name,
-                command: "trivet update back --with-data",
+                command: "trivet update rollback --with-data",
                 question: "Roll back, without the data written since then?",
                 refusal: Self.refusal,
                 steps: try await steps(access),
@@ -79,7 +74,8 @@ struct DataRollback: Workflow {
                     "Trivet cannot tell a migration's writes from those of users. Look for their work in the kept data.",
                 ],
                 outcome:
-                    "\(unit.name) is rolled back with its data (\(versions)). To remove the newer data, run \(removals)."
+                    "\(unit.name) is rolled back with its data (\(versions)). To remove the newer data, run \(removals).",
+                event: "trivet update back --with-data"
             )
         }
     }
@@ -90,10 +86,9 @@ struct DataRollback: Workflow {
             guard case .snapshot(let command) = part.work.source else { return nil }
             return CopyStep.Snapshot(volume: part.name, copying: command)
         }
-        var steps: [any SwapStep] = [
-            CopyStep(snapshots: snapshots, restores: parts.compactMap(\.restore)),
-            ImageStep(rollback: self, agreed: parts.map(\.work)),
-        ]
+        let image = "  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time)) (\(versions))"
+        let copy = CopyStep(lines: [image], snapshots: snapshots, restores: parts.compactMap(\.restore))
+        var steps: [any SwapStep] = [copy]
         for part in parts {
             let replacement = part.work.replacement
             let advice: String =
@@ -104,6 +99,7 @@ struct DataRollback: Workflow {
             let role = ReplacementStep.Role.part(obstacleAdvice: advice)
             steps.append(ReplacementStep(replacement, in: part.store, role: role, losses: .ignored, text: text))
         }
+        steps.append(ImageStep(rollback: self, agreed: parts.map(\.work)))
         return steps
     }
 
