@@ -195,6 +195,29 @@ import Workspace
         #expect(restoredData(estate) == (goesOn ? Self.data : []))
     }
 
+    @Test(arguments: [("forum_pages", "--replicas 0"), ("forum_pages", "/volumes/replace"), ("forum", "RENAME TABLE")])
+    func `the restore of a single item is finished by the same command`(item: String, crash: String) async throws {
+        let estate = try estate { $0.troubles = [(crash, .crash)] }
+        try? await restore(estate, item, by: FakeOperator(assumeYes: true))
+        try #require(estate.now.hasCrashed)
+        estate.change { $0.hasCrashed = false }
+        try await restore(estate, item, by: FakeOperator(assumeYes: true))
+        #expect(estate.now.restored == [item])
+        #expect(isRunning(estate))
+    }
+
+    @Test func `the restore of a single item does not take the copy of another backup from that day`() async throws {
+        let estate = try estate { $0.lock = "trivet apply" }
+        try? await restore(estate, "forum_pages")
+        let earlier = try #require(estate.now.restored.first)
+        estate.change { state in
+            state.lock = nil
+            state.backups[1].time += 1
+        }
+        try await restore(estate, "forum_pages")
+        #expect(estate.now.restored == [earlier, "forum_pages"])
+    }
+
     @Test func `an unfinished restore is not continued from a newer backup`() async throws {
         let estate = try estate { $0.crashesWhileRenaming = "forum_pages" }
         try? await restore(estate)

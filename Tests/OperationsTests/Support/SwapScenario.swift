@@ -115,9 +115,8 @@ enum SwapScenario: CaseIterable, Sendable {
                 snapshot: state.backups[1],
                 into: "copy"
             )
-            // Once the copy exists, the errors send the operator to `trivet volume replace`.
-            let copy: CopyStep? =
-                state.restored.isDisjoint(with: ["copy", "forum_pages"]) ? CopyStep(restores: [restore]) : nil
+            // With its copy gone, the finished exchange is recognised only by `trivet volume replace`.
+            let copy: CopyStep? = state.restored.contains("forum_pages") ? nil : CopyStep(restores: [restore])
             return try DataReplacer(context, store: VolumeStore(), name: "forum_pages", other: "copy").plan(after: copy)
         case .dump:
             return try await DumpRestoring(context, item: BackupItem(.dump, "site_db"), snapshot: state.backups[0])

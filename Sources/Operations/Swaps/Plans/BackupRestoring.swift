@@ -47,10 +47,10 @@ package struct BackupRestoring: Workflow {
 
     private var backups: BackupClient { BackupClient(context) }
 
-    /// - Parameter restoreHostData: takes over if the operator has named a host path or a local Docker volume.
-    func restoreItems(from catalog: BackupCatalog, orHostData restoreHostData: (BackupItem) async throws -> Void)
-        async throws
-    {
+    /// Whether the copy is named after the second of its data. A repeated command can then trust a copy that exists.
+    private var reusesCopy: Bool { replace && name == nil }
+
+    func restoreItems(from catalog: BackupCatalog) async throws {
         let restores = try await choose(from: catalog)
         guard let first = restores.first else {
             throw Failure(
@@ -70,7 +70,8 @@ package struct BackupRestoring: Workflow {
             warnings.append(hint)
         }
         let lines: [String] = restores.map { "  + \(Self.plan($0))" } + warnings.map { "  ! \($0)" }
-        let copy = CopyStep(lines: lines, restores: restores, skipsPresent: what == nil)
+        let skipsPresent: Bool = what == nil || (replacer != nil && reusesCopy)
+        let copy = CopyStep(lines: lines, restores: restores, skipsPresent: skipsPresent)
         if let replacer { return try await replacer.plan(after: copy).run(in: context) }
         for line in lines { say(line) }
         try dialogue.agree("Restore it?", otherwise: "nothing was restored")
@@ -114,9 +115,15 @@ package struct BackupRestoring: Workflow {
             for item in unused { say("  ! \(item) is not restored, because no stack writes to it") }
             return all.filter { !unused.contains($0.item) }
         }
-        let restore = try named(find(what, among: newest))
-        guard let moment, restore.item.store?.replaysChanges == true else { return [restore] }
-        return [pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
+        var restore = try named(find(what, among: newest))
+        if let moment, restore.item.store?.replaysChanges == true {
+            restore = pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)
+        }
+        if reusesCopy, restore.path == nil, restore.item.replaceableStore != nil {
+            let stamp = StackNames.stamp(restore.until ?? restore.snapshot.time)
+            restore.into = StackNames.copy.name(for: BackupItem(restore.item.kind, stem(restore.item)), stamp)
+        }
+        return [restore]
     }
 
     /// Returns the workflow that replaces the current data with the restored data. Returns nil for a single path within

@@ -12,13 +12,13 @@ extension BackupRestoring {
         let client = BackupClient(context)
         let catalog = try await client.catalog()
         guard let what, try meansStack(what, catalog), let stack = try await client.stack(named: what) else {
-            return try await restoreItems(from: catalog, orHostData: restoreHostData)
+            return try await restoreItems(from: catalog)
         }
         try await StackRestoring(context: context, data: stack, limit: moment?.time, replaces: replace).run()
     }
 
     /// Host data is restored like a stack that has no other data, so that the same command undoes it.
-    private func restoreHostData(_ item: BackupItem) async throws {
+    func restoreHostData(_ item: BackupItem) async throws {
         guard name == nil, table == nil else {
             throw Failure(.invalid, "--as and --table cannot be used for \(item)", next: "leave them out")
         }
