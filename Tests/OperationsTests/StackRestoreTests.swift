@@ -140,7 +140,7 @@ import Workspace
         let person = FakeOperator(pressedControlC: {
             estate.change { state in
                 guard state.services["forum_web"]?.replicas == 0 else { return }
-                state.troubles = Array(repeating: ("/v1/volumes", .requestIsLost), count: 20)
+                state.troubles = Array(repeating: ("/v1/estate/volumes", .requestIsLost), count: 20)
             }
             return false
         })
