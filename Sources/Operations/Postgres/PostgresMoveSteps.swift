@@ -11,14 +11,9 @@ import Workspace
 extension PostgresMove {
     /// Copies the database to the server that the stack does not use yet.
     struct DatabaseCopyStep: SwapStep {
-        private let move: PostgresMove
-        private let progress: PostgresMoveRequest.Progress
-        private var copy: PostgresCopy?
-
-        init(move: PostgresMove, progress: PostgresMoveRequest.Progress) {
-            self.move = move
-            self.progress = progress
-        }
+        let move: PostgresMove
+        let progress: PostgresMoveRequest.Progress
+        var copy: PostgresCopy?
 
         /// The preparation deploys a service or creates a database.
         var preparesUnderLock: Bool { true }

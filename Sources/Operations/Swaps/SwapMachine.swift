@@ -18,7 +18,8 @@ struct SwapMachine: Sendable {
         /// Takes the estate's lock, which lasts until the swap has ended.
         case lock
         case check(Int)
-        /// Checks that the services are still those of the plan, and looks for an unfinished earlier attempt.
+        /// Checks that the services are still those of the plan, and looks for an unfinished earlier attempt,
+        /// which counts as a change of the data.
         case inspect
         /// Stops the services, and records the swap in their labels.
         case hold
@@ -29,18 +30,6 @@ struct SwapMachine: Sendable {
         case finish(Int)
     }
 
-    /// The result of an action.
-    enum Event: Sendable {
-        /// The action has succeeded, and has changed no data.
-        case done
-        case changed
-        case foundEarlierAttempt
-        /// The action has failed, and has changed no data.
-        case failed
-        /// The action has failed, and may have changed data.
-        case unknown
-    }
-
     private var agenda: [Action]
     /// The steps that have begun to prepare, and have not completed their exchange.
     private var incomplete: [Int] = []
@@ -49,6 +38,8 @@ struct SwapMachine: Sendable {
     private(set) var isIntact = true
     /// Whether the plan has ended before its last exchange was complete.
     private(set) var isAbandoned = false
+    private(set) var messages: [String] = []
+    private(set) var errors: [any Error] = []
 
     /// - Parameter preparesUnderLock: for each step, whether its preparation needs the estate's lock.
     init(preparesUnderLock: [Bool]) {
@@ -77,22 +68,29 @@ struct SwapMachine: Sendable {
     }
 
     /// Takes the result of the action ``next``.
-    mutating func handle(_ event: Event) {
+    mutating func handle(_ result: SwapResult) {
         guard let action = next else { return }
-        let endsPlan = canBeAbandoned && (event == .failed || event == .unknown)
-        agenda.removeFirst()
-        if event != .done, event != .failed { isIntact = false }
+        switch result {
+        case .unchanged: break
+        case .changed, .unknown: isIntact = false
+        }
         switch action {
         case .prepare(let step): incomplete.append(step)
         case .hold: mayHaveStoppedServices = true
-        case .exchange(let step) where !endsPlan: incomplete.removeAll { $0 == step }
+        case .exchange(let step) where result.error == nil: incomplete.removeAll { $0 == step }
         default: break
         }
-        if endsPlan { abandon() }
+        if case .changed(let message?) = result { messages.append(message) }
+        if let error = result.error {
+            guard !canBeAbandoned else { return abandon(after: error) }
+            errors.append(error)
+        }
+        agenda.removeFirst()
     }
 
     /// Ends the plan, in place of the action ``next``.
-    mutating func abandon() {
+    mutating func abandon(after error: any Error) {
+        errors.append(error)
         isAbandoned = true
         agenda = incomplete.reversed().map(Action.discard)
         if mayHaveStoppedServices, isIntact { agenda.append(.release) }

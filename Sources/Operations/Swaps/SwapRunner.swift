@@ -10,8 +10,6 @@ struct SwapRunner: Workflow {
     let context: OperationContext
     private var plan: SwapPlan
     private var machine: SwapMachine
-    private var messages: [String] = []
-    private var errors: [any Error] = []
 
     init(_ plan: SwapPlan, in context: OperationContext) {
         self.context = context
@@ -40,21 +38,17 @@ struct SwapRunner: Workflow {
     private mutating func attempt(_ action: SwapMachine.Action, via access: SwapAccess) async {
         if action != .confirm, machine.canBeAbandoned, access.isStopping {
             let what = machine.isIntact ? "interrupted: \(plan.refusal)" : "interrupted"
-            errors.append(Failure(.interrupted, what, next: "run the same command again"))
-            return machine.abandon()
+            return machine.abandon(after: Failure(.interrupted, what, next: "run the same command again"))
         }
-        do {
-            let event = try await perform(action, via: access)
-            machine.handle(event)
-        } catch {
-            errors.append(error)
-            machine.handle(.failed)
+        let result: SwapResult
+        do { result = try await perform(action, via: access) } catch {
+            // Only an exchange touches the data that the services use.
+            if case .exchange = action { result = .unknown(after: error) } else { result = .unchanged(after: error) }
         }
+        machine.handle(result)
     }
 
-    private mutating func perform(_ action: SwapMachine.Action, via access: SwapAccess) async throws
-        -> SwapMachine.Event
-    {
+    private mutating func perform(_ action: SwapMachine.Action, via access: SwapAccess) async throws -> SwapResult {
         switch action {
         case .confirm: try await confirm(via: access)
         case .prepare(let step): try await plan.steps[step].prepare(via: access)
@@ -62,17 +56,14 @@ struct SwapRunner: Workflow {
         case .check(let step): try await plan.steps[step].check(via: access)
         case .inspect: return try await inspect(via: access)
         case .hold: try await hold?.stop(via: access.store)
-        case .exchange(let step): return await exchange(step, via: access)
+        case .exchange(let step): return try await plan.steps[step].exchange(via: access)
         case .discard(let step): await plan.steps[step].discard(via: access)
         case .release: try await release(via: access)
         case .finish(let step): await plan.steps[step].finish(via: access)
         }
-        return .done
+        return .unchanged(after: nil)
     }
-}
 
-/// The single actions.
-extension SwapRunner {
     private var hold: ServiceHold? { plan.hold ?? plan.steps.compactMap { $0.hold }.first }
 
     private func confirm(via access: SwapAccess) async throws {
@@ -83,28 +74,11 @@ extension SwapRunner {
         if let question = plan.question { try dialogue.agree(question, otherwise: plan.refusal) }
     }
 
-    private func inspect(via access: SwapAccess) async throws -> SwapMachine.Event {
-        guard let hold else { return .done }
+    private func inspect(via access: SwapAccess) async throws -> SwapResult {
+        guard let hold else { return .unchanged(after: nil) }
         let services = try await access.store.services()
         guard try hold.isCurrent(among: services) else { throw SwapPlan.outdated(plan.subject, refusal: plan.refusal) }
-        return hold.earlier == nil ? .done : .foundEarlierAttempt
-    }
-
-    private mutating func exchange(_ step: Int, via access: SwapAccess) async -> SwapMachine.Event {
-        let result: SwapResult
-        do { result = try await plan.steps[step].exchange(via: access) } catch { result = .unknown(after: error) }
-        switch result {
-        case .changed(let message):
-            if let message { messages.append(message) }
-            return .changed
-        case .unchanged(let error):
-            guard let error else { return .done }
-            errors.append(error)
-            return .failed
-        case .unknown(let error):
-            errors.append(error)
-            return .unknown
-        }
+        return hold.earlier == nil ? .unchanged(after: nil) : .changed(nil)
     }
 
     private func release(via access: SwapAccess) async throws {
@@ -115,7 +89,7 @@ extension SwapRunner {
 
     /// Reports the outcome if the new data is in place, and throws if anything has failed.
     private func conclude(on hosts: [Host]) async throws {
-        let outcome = plan.outcome ?? messages.joined(separator: "\n")
+        let outcome = plan.outcome ?? machine.messages.joined(separator: "\n")
         if !machine.isAbandoned, !outcome.isEmpty {
             let note = JournalNote(
                 who: dialogue.operatorName,
@@ -126,7 +100,7 @@ extension SwapRunner {
             await record(note, among: hosts)
             say(outcome)
         }
-        var all = errors
+        var all = machine.errors
         if machine.isAbandoned, !machine.isIntact, let hold { all.append(hold.unfinished(wayBack: plan.wayBack)) }
         guard let first = all.first else { return }
         // A single error keeps its type, which decides the exit code.

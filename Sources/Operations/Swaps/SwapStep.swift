@@ -38,14 +38,22 @@ extension SwapStep {
     mutating func finish(via access: SwapAccess) async {}
 }
 
-/// What an exchange has done to the data that the services use.
+/// What an action has done to the data that the services use.
 enum SwapResult: Sendable {
-    /// The step is complete. The text tells the operator the result, unless the plan has an outcome of its own.
+    /// The action is complete. The text tells the operator the result, unless the plan has an outcome of its own.
     case changed(String?)
-    /// The data is known to be as it was. Without an error, the step had nothing to exchange and the plan goes on.
+    /// The data is known to be as it was. Without an error, the action has succeeded and the plan goes on.
     case unchanged(after: (any Error)?)
-    /// The step has failed, and may have changed all, some or none of its data.
+    /// The action has failed, and may have changed all, some or none of its data.
     case unknown(after: any Error)
+
+    var error: (any Error)? {
+        switch self {
+        case .changed: return nil
+        case .unchanged(let error): return error
+        case .unknown(let error): return error
+        }
+    }
 }
 
 /// The connections that a step works with. They are opened anew for the lock, so a step must not keep those of a

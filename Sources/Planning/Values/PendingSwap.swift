@@ -132,6 +132,10 @@ extension PendingSwap {
 
     package var isReplacement: Bool { operation == .replacement }
 
+    package var stamp: String? {
+        if case .stackRestore(let stamp) = operation { stamp } else { nil }
+    }
+
     package var isMove: Bool {
         if case .move = operation { true } else { false }
     }

@@ -43,7 +43,7 @@ struct DumpRestoring: Workflow {
             command: "trivet restore",
             question: "Restore it?",
             refusal: "nothing was restored",
-            steps: [DumpStep([restore], command: command)],
+            steps: [DumpStep([restore], command: command, offersOtherDumps: true)],
             hold: hold,
             outcome: "\(restore.item) is restored; to undo this, \(undo)",
             wayBack: "To return to the previous data, \(undo)\(givingUp)"

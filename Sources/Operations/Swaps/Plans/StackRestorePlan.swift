@@ -53,7 +53,7 @@ struct StackRestorePlan: Sendable {
     func copyStep() throws -> CopyStep {
         for copy in copies { try copy.item.store?.check(copy) }
         return CopyStep(
-            lines: lines + remarks.map { "  ! \($0)" },
+            lines: lines,
             restores: copies,
             replayAdvice:
                 "run the same command again, or restore single items from `trivet backup list \(survey.data.stack)`"
@@ -89,10 +89,9 @@ struct StackRestorePlan: Sendable {
 
     private var lines: [String] {
         let subject: String = survey.data.only?.rawValue ?? "the stack \(survey.data.stack)"
-        return [
-            "\(subject) as it was at \(LocalTime.zonedText(backup.moment)):"
-        ]
-            + backup.parts.map { "  + \($0.item): \(origin(of: $0))" } + warnings.map { "  ! \($0)" }
+        let heading = "\(subject) as it was at \(LocalTime.zonedText(backup.moment)):"
+        let parts: [String] = backup.parts.map { "  + \($0.item): \(origin(of: $0))" }
+        return [heading] + parts + (warnings + remarks).map { "  ! \($0)" }
     }
 
     private var outcome: String {

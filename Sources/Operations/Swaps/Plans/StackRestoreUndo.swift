@@ -22,7 +22,7 @@ package struct StackRestoreUndo: Workflow {
             let design = try await workspace.intent()
             throw Failure.unknown("the estate has no stack", [name], among: design.stacks.map(\.name))
         }
-        let survey = try await StackSurvey.read(data, in: context)
+        let survey = try await withStoreAccess { try await StackSurvey(of: data, in: context, via: $0) }
         let last: LastRestore? = try await withStoreAccess { await LastRestore.read(of: data.stack, on: $0.hosts) }
         let restore = try chooseRestore(in: survey, last: last)
         let heading = "the stack \(data.stack) as it was before the restore of \(StackNames.time(of: restore.stamp)):"
@@ -39,8 +39,7 @@ package struct StackRestoreUndo: Workflow {
 
     /// Returns the restore to undo, with the items that are still to be put back.
     private func chooseRestore(in survey: StackSurvey, last: LastRestore?) throws -> LastRestore {
-        if let unfinished = survey.unfinished {
-            let stamp = unfinished.stamp
+        if let unfinished = survey.unfinished, let stamp = unfinished.stamp {
             return LastRestore(stamp: stamp, replaced: unfinished.items.flatMap { survey.keptForms(of: $0, stamp) })
         }
         let stack = survey.data.stack

@@ -33,7 +33,7 @@ struct StackRestoring: Workflow {
     func plan() async throws -> SwapPlan { try await read().swapPlan() }
 
     private func read() async throws -> StackRestorePlan {
-        let survey = try await StackSurvey.read(data, in: context)
+        let survey = try await withStoreAccess { try await StackSurvey(of: data, in: context, via: $0) }
         let contents = StackContents(survey, notAfter: limit)
         let backup = try choose(from: contents, survey)
         return StackRestorePlan(survey, backup: backup, remarks: contents.remarks, now: Date())

@@ -7,12 +7,6 @@ import Workspace
 
 /// A stack as the hosts have it now: its services, its data and its backups.
 struct StackSurvey: Sendable {
-    struct UnfinishedRestore: Sendable {
-        var stamp: String
-        var command: String
-        var items: [BackupItem]
-    }
-
     let data: StackData
     let design: Design
     let services: [Docker.Service]
@@ -22,17 +16,9 @@ struct StackSurvey: Sendable {
     /// The volumes and databases that exist, and the dumps that have a backup.
     let existing: [BackupItem]
 
-    static func read(_ data: StackData, in context: OperationContext) async throws -> StackSurvey {
+    init(of data: StackData, in context: OperationContext, via access: StoreAccess) async throws {
         let design = try await context.workspace.intent()
         let client = BackupClient(context)
-        return try await client.withStoreAccess {
-            try await StackSurvey(of: data, in: design, backups: client, via: $0)
-        }
-    }
-
-    private init(of data: StackData, in design: Design, backups client: BackupClient, via access: StoreAccess)
-        async throws
-    {
         self.design = design
         services = try await access.services()
         report = try await client.report()
@@ -42,16 +28,11 @@ struct StackSurvey: Sendable {
         let stack: Stack? = design.stacks.first { $0.name == data.stack }
         let whole = data.includingImageVolumes(of: stack, services: services, saved: saved)
         self.data = whole
-        existing = try await Self.existingItems(like: whole.items, via: access) + dumps.unique
-    }
-
-    /// Lists the stores that hold any of the items.
-    static func existingItems(like items: [BackupItem], via access: StoreAccess) async throws -> [BackupItem] {
-        var existing: [BackupItem] = []
-        for store in AllStores.replaceable where items.contains(where: { $0.kind == store.kind }) {
-            existing += try await store.existingItems(via: access)
+        var stored: [BackupItem] = []
+        for store in AllStores.replaceable where whole.items.contains(where: { $0.kind == store.kind }) {
+            stored += try await store.existingItems(via: access)
         }
-        return existing.sorted()
+        existing = stored.sorted() + dumps.unique
     }
 
     /// The name that commands accept for the stack, whatever else has its name.
@@ -59,14 +40,7 @@ struct StackSurvey: Sendable {
     var undoCommand: String { "trivet restore \(name) --undo" }
 
     /// The restore or undo of this stack that was interrupted, if there is one.
-    var unfinished: UnfinishedRestore? {
-        for swap in PendingSwap.all(among: services) where swap.name == name {
-            if case .stackRestore(let stamp) = swap.operation {
-                return UnfinishedRestore(stamp: stamp, command: swap.command, items: swap.items)
-            }
-        }
-        return nil
-    }
+    var unfinished: PendingSwap? { PendingSwap.all(among: services).first { $0.name == name && $0.stamp != nil } }
 
     func exists(_ item: BackupItem) -> Bool {
         let host = host(of: item)

@@ -7,100 +7,98 @@ import Systems
 
 /// Steers the job that restores a dump. The job loads the dump beside the current data, and swaps the two on a signal.
 struct DumpJob: Sendable {
-    struct Fault: Error {
-        var cause: Failure
-        /// Whether the server is known to have its previous data.
-        var isUnchanged: Bool
-    }
-
-    let restore: BackupRestore
     let host: String
-    private let hosts: any HostAccess
+    private let restore: BackupRestore
+    /// The next step after a failure that has left the data unchanged.
+    private let advice: String
+    private let access: SwapAccess
+    private let line: any ProgressLine
     private let follower: BackupFollower
-    private let report: Reporter
     private let run: BackupFollower.Run
     private var shownWarnings: [String] = []
 
     /// Starts the job.
-    init(
-        _ restore: BackupRestore,
-        on host: String,
-        of hosts: any HostAccess,
-        follower: BackupFollower,
-        report: @escaping Reporter
-    ) async throws {
+    init(_ restore: BackupRestore, on host: String, advice: String, via access: SwapAccess) async throws {
+        let line: any ProgressLine = access.dialogue.makeProgressLine()
+        defer { line.finish() }
+        let follower = BackupFollower(access.hosts, time: access.time, stopping: { access.isStopping }) {
+            line.show($0)
+        }
+        run = try await follower.start(.restore(restore), on: host)
         self.restore = restore
         self.host = host
-        self.hosts = hosts
+        self.advice = advice
+        self.access = access
+        self.line = line
         self.follower = follower
-        self.report = report
-        run = try await follower.start(.restore(restore), on: host)
     }
 
     /// Waits until the dump has loaded. If it has far fewer rows than the server, the operator must agree.
-    mutating func awaitLoad(asking dialogue: any Dialogue) async throws(Fault) {
-        let record = try await watch(mayHaveSwapped: false) { $0.stage?.awaitsStop == true }
-        guard record.isRunning, let stage = record.stage else {
-            throw Fault(cause: Failure(.refused, record.problem ?? ""), isUnchanged: true)
-        }
-        await report(stage.text.visible)
-        let question = "The dump has less than half of the rows. Replace them anyway?"
+    mutating func awaitLoad() async throws {
         do {
-            try dialogue.agree(question, otherwise: "you declined", unless: !stage.losesRows)
+            let record = try await watch { $0.stage?.awaitsStop == true }
+            guard record.isRunning, let stage = record.stage else { throw Failure(.refused, record.problem ?? "") }
+            access.say(stage.text.visible)
+            let question = "The dump has less than half of the rows. Replace them anyway?"
+            try access.dialogue.agree(question, otherwise: "you declined", unless: !stage.losesRows)
         } catch {
-            throw await abandon(after: error, mayHaveSwapped: false)
+            throw failure(error, isUnchanged: true)
         }
     }
 
     /// Puts the loaded dump into place. The services that use the server must have stopped.
-    mutating func swap() async throws(Fault) {
-        let isSignalled: Bool
+    mutating func swap() async -> SwapResult {
+        // A signal without a response may have arrived.
+        var isSignalled = true
         do {
             // The signal fails only if the job has stopped waiting for it.
-            isSignalled = try await hosts.runJob(DumpSignal.proceed(restore), on: host)
+            isSignalled = try await access.hosts.runJob(DumpSignal.proceed(restore), on: host)
+            let record = try await watch { $0.stage?.isSwapped == true }
+            guard record.stage?.isSwapped != true else { return .changed(nil) }
+            // The log of a host that has lost power may lack its last stage.
+            let endedEarly = record.status != nil && record.stage?.hasBegunToSwap != true
+            let isUnchanged = !isSignalled || endedEarly || record.status == BackupCommands.Status.unchanged
+            return result(after: Failure(.refused, record.problem ?? ""), isUnchanged: isUnchanged)
         } catch {
-            throw await abandon(after: error, mayHaveSwapped: true)
+            let isCancelled = await cancel()
+            return result(after: error, isUnchanged: isCancelled || !isSignalled)
         }
-        let record = try await watch(mayHaveSwapped: isSignalled) { $0.stage?.isSwapped == true }
-        guard record.stage?.isSwapped != true else { return }
-        // The log of a host that has lost power may lack its last stage.
-        let endedEarly = record.status != nil && record.stage?.hasBegunToSwap != true
-        let isUnchanged = !isSignalled || endedEarly || record.status == BackupCommands.Status.unchanged
-        throw Fault(cause: Failure(.refused, record.problem ?? ""), isUnchanged: isUnchanged)
     }
 
     /// Shows the warnings of the job's clean-up, which ends without the command line too.
-    mutating func finish() async {
-        if let last = try? await follower.watch(run) { await showWarnings(of: last) }
-    }
+    mutating func finish() async { _ = try? await watch { _ in false } }
 
     /// Ends the job, and returns whether that happened before its swap began.
     @discardableResult
-    func cancel() async -> Bool { (try? await hosts.runJob(DumpSignal.cancel(restore), on: host)) == true }
+    func cancel() async -> Bool { (try? await access.hosts.runJob(DumpSignal.cancel(restore), on: host)) == true }
 
-    func abandon(after error: any Error, mayHaveSwapped: Bool) async -> Fault {
-        let isCancelled = await cancel()
-        let cause = Failure.of(error, while: "restoring \(restore.item)")
-        return Fault(cause: cause, isUnchanged: isCancelled || !mayHaveSwapped)
-    }
-
-    private mutating func watch(mayHaveSwapped: Bool, until isFarEnough: (BackupRecord) -> Bool) async throws(Fault)
-        -> BackupRecord
-    {
-        do {
-            let record = try await follower.watch(run, until: isFarEnough)
-            await showWarnings(of: record)
-            return record
-        } catch {
-            throw await abandon(after: error, mayHaveSwapped: mayHaveSwapped)
-        }
-    }
-
-    private mutating func showWarnings(of record: BackupRecord) async {
+    private mutating func watch(until isFarEnough: (BackupRecord) -> Bool) async throws -> BackupRecord {
+        defer { line.finish() }
+        let record = try await follower.watch(run, until: isFarEnough)
+        line.finish()
         for warning in record.warnings ?? [] where !shownWarnings.contains(warning) {
-            await report("  ! \(warning)".visible)
+            access.say("  ! \(warning)".visible)
         }
         shownWarnings = record.warnings ?? []
+        return record
+    }
+
+    private func result(after error: any Error, isUnchanged: Bool) -> SwapResult {
+        let cause = failure(error, isUnchanged: isUnchanged)
+        return isUnchanged ? .unchanged(after: cause) : .unknown(after: cause)
+    }
+
+    private func failure(_ error: any Error, isUnchanged: Bool) -> Failure {
+        let cause = Failure.of(error, while: "restoring \(restore.item)")
+        let service = restore.item.service
+        let words: String = [cause.what, cause.words].compactMap(\.self).joined(separator: "\n")
+        return Failure(
+            cause.kind,
+            isUnchanged ? "\(service) was not restored; its data is unchanged" : "restoring \(service) failed",
+            host: host,
+            words: cause.kind == .interrupted ? nil : words,
+            next: isUnchanged ? advice : nil
+        )
     }
 }
 
