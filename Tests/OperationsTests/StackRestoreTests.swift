@@ -135,6 +135,21 @@ import Workspace
         #expect(!estate.now.heard.contains { $0.contains("--replicas 0") })
     }
 
+    @Test func `starts the services again if the first volume cannot be looked up`() async throws {
+        let estate = try estate { $0.backups.removeFirst() }
+        let person = FakeOperator(pressedControlC: {
+            estate.change { state in
+                guard state.services["forum_web"]?.replicas == 0 else { return }
+                state.troubles = Array(repeating: ("/v1/estate/volumes", .requestIsLost), count: 20)
+            }
+            return false
+        })
+        await #expect(throws: Failure.self) { try await restore(estate, by: person) }
+        #expect(estate.said.contains("the data of forum is unchanged"))
+        #expect(restoredData(estate) == [])
+        #expect(isRunning(estate))
+    }
+
     @Test func `a name that a database has too means the stack only if the operator says so`() async throws {
         let (asked, scripted) = (try estate(), try estate())
         try await restore(asked, "forum")
@@ -178,6 +193,29 @@ import Workspace
         if goesOn { try await restore(estate) } else { try await undo(estate) }
         #expect(estate.now.volumes.isSuperset(of: ["forum_pages", "forum_media"]))
         #expect(restoredData(estate) == (goesOn ? Self.data : []))
+    }
+
+    @Test(arguments: [("forum_pages", "--replicas 0"), ("forum_pages", "/volumes/replace"), ("forum", "RENAME TABLE")])
+    func `the restore of a single item is finished by the same command`(item: String, crash: String) async throws {
+        let estate = try estate { $0.troubles = [(crash, .crash)] }
+        try? await restore(estate, item, by: FakeOperator(assumeYes: true))
+        try #require(estate.now.hasCrashed)
+        estate.change { $0.hasCrashed = false }
+        try await restore(estate, item, by: FakeOperator(assumeYes: true))
+        #expect(estate.now.restored == [item])
+        #expect(isRunning(estate))
+    }
+
+    @Test func `the restore of a single item does not take the copy of another backup from that day`() async throws {
+        let estate = try estate { $0.lock = "trivet apply" }
+        try? await restore(estate, "forum_pages")
+        let earlier = try #require(estate.now.restored.first)
+        estate.change { state in
+            state.lock = nil
+            state.backups[1].time += 1
+        }
+        try await restore(estate, "forum_pages")
+        #expect(estate.now.restored == [earlier, "forum_pages"])
     }
 
     @Test func `an unfinished restore is not continued from a newer backup`() async throws {
