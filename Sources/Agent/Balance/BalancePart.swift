@@ -14,7 +14,7 @@ import Timeouts
 
 /// Moves tasks back after a host has returned, and warns if a host's failure would leave too little memory.
 /// Only the Swarm's leader does this.
-struct BalancePart: AgentPart, Service {
+struct BalancePart: AgentPart, CancellableService {
     private static let checkInterval = Duration.seconds(5)
     /// How long rebalancing waits before it checks again, while the estate is changing or `trivet apply` is running.
     private static let busyPause = Duration.seconds(20)
@@ -47,19 +47,17 @@ struct BalancePart: AgentPart, Service {
 
     func health() async -> SystemHealth? { warnings.value.isEmpty ? nil : SystemHealth(notes: warnings.value) }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            let time = Stopwatch()
-            var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
-            await context.leader.run("rebalancing") {
-                try await SharedTimer.wait(Self.checkInterval)
-                if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
-            } leading: {
-                await endAbandonedMoves()
-                try await pass(&schedule, time)
-            } following: {
-                warnings.put([])
-            }
+    func work() async {
+        let time = Stopwatch()
+        var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
+        await context.leader.run("rebalancing") {
+            try await SharedTimer.wait(Self.checkInterval)
+            if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
+        } leading: {
+            await endAbandonedMoves()
+            try await pass(&schedule, time)
+        } following: {
+            warnings.put([])
         }
     }
 

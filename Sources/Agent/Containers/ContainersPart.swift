@@ -8,7 +8,7 @@ import Timeouts
 
 /// Looks after assumptions of Compose files that Swarm breaks: that a service keeps its address, that it keeps its
 /// anonymous volumes, and that a volume's name means the same files everywhere.
-struct ContainersPart: AgentPart, Service {
+struct ContainersPart: AgentPart, CancellableService {
     /// How long after an event the DNS may still change. Docker drops a dead host's addresses without another event.
     private static let settlingTime = Duration.seconds(90)
 
@@ -41,10 +41,6 @@ struct ContainersPart: AgentPart, Service {
         for volume in misplacedVolumes { page.sample([("volume", volume.name)], 1) }
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown { await watchProxies() }
-    }
-
     /// The running containers of stacks on this host.
     private var running: [Docker.Container] {
         containers.value.filter { $0.state == .running && $0.labels?[Labels.stack] != nil }
@@ -55,7 +51,7 @@ struct ContainersPart: AgentPart, Service {
         return MisplacedVolume.all(among: containers.value, config: config)
     }
 
-    private func watchProxies() async {
+    func work() async {
         var reloader = ProxyReloader(context)
         var listed: TaskClock.Instant?
         var lastPass = TaskClock.now

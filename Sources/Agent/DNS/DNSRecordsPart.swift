@@ -10,7 +10,7 @@ import Systems
 import Timeouts
 
 /// Withdraws the DNS records of lost and drained hosts, and restores them. Only the Swarm leader's agent acts.
-struct DNSRecordsPart: AgentPart, StatusContributor, Service {
+struct DNSRecordsPart: AgentPart, StatusContributor, CancellableService {
     let system = DNSSystem.name
     let context: AgentContext
     private let status = ObservableValue<DNSStatus?>(nil)
@@ -21,18 +21,16 @@ struct DNSRecordsPart: AgentPart, StatusContributor, Service {
 
     var services: [any Service] { settings.hostRecords == nil || settings.peers.isEmpty ? [] : [self] }
 
-    func run() async throws {
+    func work() async {
         guard let records = settings.hostRecords else { return }
-        await cancelWhenGracefulShutdown {
-            var follower = RecordFollower()
-            while (try? await SharedTimer.wait()) != nil {
-                guard await context.leader.isLeader(), hasMajority else {
-                    follower = RecordFollower()
-                    status.put(nil)
-                    continue
-                }
-                await pass(&follower, records)
+        var follower = RecordFollower()
+        while (try? await SharedTimer.wait()) != nil {
+            guard await context.leader.isLeader(), hasMajority else {
+                follower = RecordFollower()
+                status.put(nil)
+                continue
             }
+            await pass(&follower, records)
         }
     }
 

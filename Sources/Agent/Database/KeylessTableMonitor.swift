@@ -1,12 +1,11 @@
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Looks for large tables without a primary key in the background, so that `trivet status` never waits for the search.
-struct KeylessTableMonitor: Service {
+struct KeylessTableMonitor: CancellableService {
     private static let shortestPause = Duration.seconds(60)
     /// The pause after a search, as a multiple of its duration. Searching thousands of tables takes seconds.
     private static let pauseFactor = 200
@@ -18,14 +17,12 @@ struct KeylessTableMonitor: Service {
 
     var warning: String? { isWriter() ? found.value : nil }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var pause = Self.shortestPause
-            while (try? await TaskClock.sleep(for: pause)) != nil {
-                let start = TaskClock.now
-                await search()
-                pause = max(Self.shortestPause, (TaskClock.now - start) * Self.pauseFactor)
-            }
+    func work() async {
+        var pause = Self.shortestPause
+        while (try? await TaskClock.sleep(for: pause)) != nil {
+            let start = TaskClock.now
+            await search()
+            pause = max(Self.shortestPause, (TaskClock.now - start) * Self.pauseFactor)
         }
     }
 

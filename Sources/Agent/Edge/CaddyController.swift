@@ -1,13 +1,12 @@
 import Engines
 import Hosts
 import Logging
-import ServiceLifecycle
 import Synchronization
 import Systems
 import Timeouts
 
 /// Loads the routes into the local Caddy whenever they change or Caddy restarts.
-struct CaddyController: Service {
+struct CaddyController: CancellableService {
     let caddy: Caddy.Client
     let tableController: RoutingTableController
     let port: Int
@@ -22,34 +21,32 @@ struct CaddyController: Service {
     let health: EdgeHealth
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var memory = Memory()
-            var backoff = Backoff()
-            var throttle = ReloadThrottle()
-            while !Task.isCancelled {
-                var pause = Duration.seconds(5)
-                do {
-                    let before = memory.loaded
-                    try await feed(&memory)
-                    health.note(nil)
-                    health.rulesNumber.store(memory.table?.rulesNumber ?? 0, ordering: .relaxed)
-                    backoff.reset()
-                    if memory.loaded != before, let routes = memory.table?.routes {
-                        try await TaskClock.sleep(for: throttle.pause(afterLoading: routes.count, at: .now))
-                    }
-                } catch is CancellationError {
-                    return
-                } catch {
-                    if health.problem == nil {
-                        logger.warning("cannot configure Caddy", metadata: ["problem": "\(error)"])
-                    }
-                    health.note("\(error)")
-                    memory = Memory(orderRound: memory.orderRound)
-                    pause = backoff.next()
+    func work() async {
+        var memory = Memory()
+        var backoff = Backoff()
+        var throttle = ReloadThrottle()
+        while !Task.isCancelled {
+            var pause = Duration.seconds(5)
+            do {
+                let before = memory.loaded
+                try await feed(&memory)
+                health.note(nil)
+                health.rulesNumber.store(memory.table?.rulesNumber ?? 0, ordering: .relaxed)
+                backoff.reset()
+                if memory.loaded != before, let routes = memory.table?.routes {
+                    try await TaskClock.sleep(for: throttle.pause(afterLoading: routes.count, at: .now))
                 }
-                guard (try? await SharedTimer.wait(for: tableController.changed, pause)) != nil else { return }
+            } catch is CancellationError {
+                return
+            } catch {
+                if health.problem == nil {
+                    logger.warning("cannot configure Caddy", metadata: ["problem": "\(error)"])
+                }
+                health.note("\(error)")
+                memory = Memory(orderRound: memory.orderRound)
+                pause = backoff.next()
             }
+            guard (try? await SharedTimer.wait(for: tableController.changed, pause)) != nil else { return }
         }
     }
 

@@ -4,14 +4,13 @@ import FoundationEssentials
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Synchronization
 import Systems
 import Timeouts
 
 /// Keeps the certificates identical on all hosts. One host obtains and renews them with Caddy or lego, and the other
 /// hosts copy them.
-struct CertificateController: Service {
+struct CertificateController: CancellableService {
     struct Memory {
         var selector = ACMEHostSelector()
     }
@@ -25,15 +24,13 @@ struct CertificateController: Service {
     let board: ObservableCertificates
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                if let files, let acme = wayIn.acme, acme.dns != nil {
-                    let runner = LegoRunner(acme: acme, files: files, board: board, logger: logger)
-                    group.addTask { await runner.run() }
-                }
-                group.addTask { await repeatPasses() }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            if let files, let acme = wayIn.acme, acme.dns != nil {
+                let runner = LegoRunner(acme: acme, files: files, board: board, logger: logger)
+                group.addTask { await runner.run() }
             }
+            group.addTask { await repeatPasses() }
         }
     }
 

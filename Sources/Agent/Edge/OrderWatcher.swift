@@ -1,11 +1,10 @@
 import Hosts
 import Logging
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Makes Caddy repeat a failed certificate order as soon as the name's DNS record changes.
-struct OrderWatcher: Service {
+struct OrderWatcher: CancellableService {
     private struct Memory {
         var retries: OrderRetries
         /// The error of each name whose order has failed since the last retry.
@@ -23,17 +22,15 @@ struct OrderWatcher: Service {
     let board: ObservableCertificates
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var memory = Memory(retries: OrderRetries(ownAddresses: wayIn.addresses ?? []))
-            let start = TaskClock.now
-            while true {
-                let missing = await missingNames()
-                await pass(missing, &memory, now: TaskClock.now - start)
-                do {
-                    try await missing.isEmpty ? table.waitForNextCheck(.seconds(5)) : SharedTimer.wait(.seconds(3))
-                } catch { return }
-            }
+    func work() async {
+        var memory = Memory(retries: OrderRetries(ownAddresses: wayIn.addresses ?? []))
+        let start = TaskClock.now
+        while true {
+            let missing = await missingNames()
+            await pass(missing, &memory, now: TaskClock.now - start)
+            do {
+                try await missing.isEmpty ? table.waitForNextCheck(.seconds(5)) : SharedTimer.wait(.seconds(3))
+            } catch { return }
         }
     }
 

@@ -6,7 +6,7 @@ import ServiceLifecycle
 import Systems
 
 /// Stops this host's unhealthy containers in Swarm's place, unless they are still starting and make progress.
-struct HealthChecksPart: AgentPart, Service {
+struct HealthChecksPart: AgentPart, CancellableService {
     let system = SystemName("health-checks")
     let context: AgentContext
     let unprotected = ObservableValue<[String]>([])
@@ -46,18 +46,16 @@ struct HealthChecksPart: AgentPart, Service {
         for name in Set(services).sorted() { page.sample([("service", name)], services.count { $0 == name }) }
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                var watcher = HealthWatcher(docker: context.docker)
-                while (try? await SharedTimer.wait(.seconds(3))) != nil {
-                    // The host's status already reports a Docker that does not respond.
-                    guard let containers = try? await context.table.containers() else { continue }
-                    let condemned = await watcher.pass(containers)
-                    context.failingChecks.put(watcher.reports)
-                    unprotected.put(watcher.unprotected)
-                    for container in condemned { group.addTask { await stop(container.id, container.check) } }
-                }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            var watcher = HealthWatcher(docker: context.docker)
+            while (try? await SharedTimer.wait(.seconds(3))) != nil {
+                // The host's status already reports a Docker that does not respond.
+                guard let containers = try? await context.table.containers() else { continue }
+                let condemned = await watcher.pass(containers)
+                context.failingChecks.put(watcher.reports)
+                unprotected.put(watcher.unprotected)
+                for container in condemned { group.addTask { await stop(container.id, container.check) } }
             }
         }
     }

@@ -1,19 +1,16 @@
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Systems
 
 /// Reloads the firewall when its rules have been flushed, for example by another program at startup.
-struct FirewallWatch: Service {
+struct FirewallWatch: CancellableService {
     let journal: Journal
     var manifest: @Sendable () -> [Facts.Record] = { HostManifest.records() }
     var isGone: @Sendable (_ table: String) -> Bool = { Netfilter.lacks($0) }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat { await self.look() } while (try? await SharedTimer.wait(.seconds(10))) != nil
-        }
+    func work() async {
+        repeat { await self.look() } while (try? await SharedTimer.wait(.seconds(10))) != nil
     }
 
     func look() async {

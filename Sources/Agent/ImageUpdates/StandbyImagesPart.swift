@@ -8,7 +8,7 @@ import Systems
 import Timeouts
 
 /// Pulls the images that this host would need in a failover. See docs/internals/failover.md, "Standby images".
-struct StandbyImagesPart: AgentPart, Service {
+struct StandbyImagesPart: AgentPart, CancellableService {
     /// The time between attempts for one image. It is long because registries limit pulls and failed logins.
     private static let retryDelay = Duration.seconds(3600)
     /// Pulls stop this far below the disk usage at which the cleanup starts, because it keeps the services' images.
@@ -21,15 +21,13 @@ struct StandbyImagesPart: AgentPart, Service {
 
     var services: [any Service] { context.peers.all.isEmpty ? [] : [self] }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var tried: [String: TaskClock.Instant] = [:]
-            while (try? await SharedTimer.wait(.seconds(30))) != nil {
-                tried = tried.filter { $0.value.duration(to: .now) < Self.retryDelay }
-                while !Task.isCancelled, let image = await next(except: Set(tried.keys)) {
-                    tried[image] = TaskClock.now
-                    await context.logger.attempt("pulling \(image) ahead of a failover") { try await pull(image) }
-                }
+    func work() async {
+        var tried: [String: TaskClock.Instant] = [:]
+        while (try? await SharedTimer.wait(.seconds(30))) != nil {
+            tried = tried.filter { $0.value.duration(to: .now) < Self.retryDelay }
+            while !Task.isCancelled, let image = await next(except: Set(tried.keys)) {
+                tried[image] = TaskClock.now
+                await context.logger.attempt("pulling \(image) ahead of a failover") { try await pull(image) }
             }
         }
     }

@@ -4,13 +4,12 @@ import FoundationEssentials
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Schedules image updates while this host is the Swarm leader. Checking registries, preparing updates and verifying
 /// them run concurrently, because each can take minutes.
-struct UpdateController: Service {
+struct UpdateController: CancellableService {
     /// The delays in the image update loops. A wake-up signal ends a normal delay early, but cooldowns always run in
     /// full.
     private enum Pause {
@@ -37,14 +36,12 @@ struct UpdateController: Service {
     private var context: AgentContext { starter.context }
     private var store: UpdateStore { starter.store }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                group.addTask { await pollEstateRegistry() }
-                group.addTask { await pollOtherRegistries() }
-                group.addTask { await start() }
-                group.addTask { await verifyUpdates() }
-            }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await pollEstateRegistry() }
+            group.addTask { await pollOtherRegistries() }
+            group.addTask { await start() }
+            group.addTask { await verifyUpdates() }
         }
     }
 

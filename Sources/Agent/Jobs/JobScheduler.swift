@@ -2,12 +2,11 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Logging
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Starts scheduled jobs and records their results. Only the agent on the Swarm leader does this.
-struct JobScheduler: Service {
+struct JobScheduler: CancellableService {
     let runner: JobRunner
     let table: RoutingTableController
     let leader: LeaderTask
@@ -17,14 +16,12 @@ struct JobScheduler: Service {
 
     var jobs: [Job] { installed.all }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var begun: [String: Int] = [:]
-            await leader.run("running scheduled jobs") {
-                try await SharedTimer.wait(.seconds(jobs.isEmpty ? 10 : 2))
-            } leading: {
-                try await pass(&begun)
-            }
+    func work() async {
+        var begun: [String: Int] = [:]
+        await leader.run("running scheduled jobs") {
+            try await SharedTimer.wait(.seconds(jobs.isEmpty ? 10 : 2))
+        } leading: {
+            try await pass(&begun)
         }
     }
 

@@ -7,18 +7,16 @@ import ServiceLifecycle
 import Systems
 
 /// Restores the WireGuard interface and its routes, and reports peers without a recent handshake.
-struct MeshPart: AgentPart, Service {
+struct MeshPart: AgentPart, CancellableService {
     let system = MeshSystem.name
     let settings: AgentSettings
     let journal: Journal
 
     var services: [any Service] { settings.hasMesh == true ? [self] : [] }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await SharedTimer.wait()) != nil {
-                if !isUp { await restore() }
-            }
+    func work() async {
+        while (try? await SharedTimer.wait()) != nil {
+            if !isUp { await restore() }
         }
     }
 

@@ -2,13 +2,12 @@ import Engines
 import Estate
 import FoundationEssentials
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Records in the journal when alerts fire and resolve, and silences the alerts of drained hosts. Runs on the Swarm
 /// leader.
-struct AlertController: Service {
+struct AlertController: CancellableService {
     let alertmanagers: Alertmanagers
     let docker: Docker.Client
     let journal: Journal
@@ -16,19 +15,17 @@ struct AlertController: Service {
     let problems: ObservableValue<[String]>
     let leader: LeaderTask
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            // The alerts of the last pass, by fingerprint. It is nil before the first pass.
-            var firing: [String: String]?
-            await leader.run("silencing drained hosts") {
-                try await SharedTimer.wait(.seconds(15))
-            } leading: {
-                await record(&firing)
-                try await silenceDrainedHosts()
-            } following: {
-                firing = nil
-                problems.put([])
-            }
+    func work() async {
+        // The alerts of the last pass, by fingerprint. It is nil before the first pass.
+        var firing: [String: String]?
+        await leader.run("silencing drained hosts") {
+            try await SharedTimer.wait(.seconds(15))
+        } leading: {
+            await record(&firing)
+            try await silenceDrainedHosts()
+        } following: {
+            firing = nil
+            problems.put([])
         }
     }
 

@@ -1,7 +1,6 @@
 import FoundationEssentials
 import Hosts
 import Planning
-import ServiceLifecycle
 import Systems
 
 /// Reads the SMART health of the disks with smartctl once an hour. It uses each disk's own assessment and ignores
@@ -9,7 +8,7 @@ import Systems
 ///
 /// Debian's Prometheus collectors would need five timers and four more packages, and leave failed units on hosts
 /// without SMART disks.
-struct DiskHealth: Service {
+struct DiskHealth: CancellableService {
     struct Disk: Sendable, Equatable {
         var name: String
         /// A description that follows the disk's name in an alert, or nil if the disk is healthy.
@@ -18,10 +17,8 @@ struct DiskHealth: Service {
 
     let board: ObservableValue<[Disk]>
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat { board.put(await readDisks()) } while (try? await SharedTimer.wait(.seconds(3600))) != nil
-        }
+    func work() async {
+        repeat { board.put(await readDisks()) } while (try? await SharedTimer.wait(.seconds(3600))) != nil
     }
 
     private func readDisks() async -> [Disk] {

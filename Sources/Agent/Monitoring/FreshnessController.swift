@@ -1,11 +1,10 @@
 import FoundationEssentials
 import Hosts
-import ServiceLifecycle
 import Systems
 
 /// Checks the age of the files, pages and tables that must change regularly. An unreadable source is reported as a
 /// failure.
-struct FreshnessController: Service {
+struct FreshnessController: CancellableService {
     struct Reading: Sendable, Equatable {
         var name: String
         var within: Int
@@ -18,15 +17,13 @@ struct FreshnessController: Service {
     let board: ObservableValue<[Reading]>
     let leader: LeaderTask
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await leader.run("checking freshness watches", startsAtOnce: true) {
-                try await SharedTimer.wait(.seconds(30))
-            } leading: {
-                board.put(await readings())
-            } following: {
-                board.put([])
-            }
+    func work() async {
+        await leader.run("checking freshness watches", startsAtOnce: true) {
+            try await SharedTimer.wait(.seconds(30))
+        } leading: {
+            board.put(await readings())
+        } following: {
+            board.put([])
         }
     }
 

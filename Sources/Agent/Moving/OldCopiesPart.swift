@@ -8,7 +8,7 @@ import Systems
 import Timeouts
 
 /// Reports writes to the old copies of moved applications. `trivet move-job --watch` searches for them.
-struct OldCopiesPart: AgentPart, Service {
+struct OldCopiesPart: AgentPart, CancellableService {
     private static let tick = Duration.seconds(30)
     private static let shortestPause = Duration.seconds(120)
     /// The pause after a search is at least this many times its duration, which spares a server with many files.
@@ -47,12 +47,10 @@ struct OldCopiesPart: AgentPart, Service {
         }
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var due = TaskClock.now
-            while (try? await SharedTimer.wait(Self.tick)) != nil {
-                if TaskClock.now >= due, !OldCopyReport.watched(in: directory).isEmpty { due = await search() }
-            }
+    func work() async {
+        var due = TaskClock.now
+        while (try? await SharedTimer.wait(Self.tick)) != nil {
+            if TaskClock.now >= due, !OldCopyReport.watched(in: directory).isEmpty { due = await search() }
         }
     }
 

@@ -3,13 +3,12 @@ import Hosts
 import Logging
 import Planning
 import Platform
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Queries APT for pending updates at startup, and whenever the package lists or the installed packages change. In
 /// practice, that is once a day and after each upgrade.
-actor PackageUpdateWatch: Service {
+actor PackageUpdateWatch: CancellableService {
     nonisolated let news = ObservableValue<PackageUpdates?>(nil)
     private let path: String
     private let times: @Sendable () -> [Double]
@@ -30,10 +29,8 @@ actor PackageUpdateWatch: Service {
         since = HostFile.text(path).flatMap { Double($0.trimmed) }.map(Date.init(timeIntervalSince1970:))
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat { await self.pass() } while (try? await SharedTimer.wait(.seconds(30))) != nil
-        }
+    func work() async {
+        repeat { await pass() } while (try? await SharedTimer.wait(.seconds(30))) != nil
     }
 
     /// Queries APT once its files have stopped changing between passes, so that a running APT is not disturbed.

@@ -2,31 +2,28 @@ import AgentAPI
 import Estate
 import FoundationEssentials
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Replicates the maintenance state among the agents, and keeps this host's pages current.
 ///
 /// Agents only fetch the state from their peers' addresses, so a stolen host certificate alone cannot close a route.
-struct PageController: Service {
+struct PageController: CancellableService {
     let host: String
     let store: PageStore
     let peers: Peers
     let table: @Sendable () async -> RoutingTable?
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var due = TaskClock.now
-            var pause = Duration.zero
-            repeat {
-                if TaskClock.now >= due, await fetch() { due = TaskClock.now + Duration.seconds(50) }
-                await write()
-                // A route that is deployed under a closed name needs its page quickly.
-                let isIdle = await store.closed.isEmpty
-                pause = Duration.seconds(isIdle ? 5 : 1)
-            } while (try? await SharedTimer.wait(pause)) != nil
-        }
+    func work() async {
+        var due = TaskClock.now
+        var pause = Duration.zero
+        repeat {
+            if TaskClock.now >= due, await fetch() { due = TaskClock.now + Duration.seconds(50) }
+            await write()
+            // A route that is deployed under a closed name needs its page quickly.
+            let isIdle = await store.closed.isEmpty
+            pause = Duration.seconds(isIdle ? 5 : 1)
+        } while (try? await SharedTimer.wait(pause)) != nil
     }
 
     /// Merges the peers' copies. Returns false if no peer responded.

@@ -1,11 +1,10 @@
 import AgentAPI
 import FoundationEssentials
-import ServiceLifecycle
 import Synchronization
 
 /// Notifies peers immediately when local containers change. Changes that occur during a send are batched into the next
 /// one.
-struct HintSender: Service {
+struct HintSender: CancellableService {
     let peers: Peers
     let suspects: Suspects
     let outbox: Outbox
@@ -27,12 +26,10 @@ struct HintSender: Service {
         func take() -> ContainerChangeNotice? { pending.withLock { $0.take() } }
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await outbox.signal.wait(upTo: .seconds(3600))) != nil {
-                // A notice to a dead host would hold up the next one for a second, just when routes are coming back.
-                if let hint = outbox.take() { await peers.without(suspects.silent).tell(SwarmAPI.hint, hint) }
-            }
+    func work() async {
+        while (try? await outbox.signal.wait(upTo: .seconds(3600))) != nil {
+            // A notice to a dead host would hold up the next one for a second, just when routes are coming back.
+            if let hint = outbox.take() { await peers.without(suspects.silent).tell(SwarmAPI.hint, hint) }
         }
     }
 }

@@ -1,7 +1,6 @@
 import FoundationEssentials
 import Hosts
 import Logging
-import ServiceLifecycle
 import Systems
 
 /// A value whose copies from different agents can be merged.
@@ -12,7 +11,7 @@ protocol SharedContent: Codable, Sendable, Equatable {
 
 /// A value that is replicated to all agents. Each agent broadcasts its copy after a change and once a minute, so an
 /// agent that was offline catches up within a minute.
-actor SharedState<Content: SharedContent>: Service {
+actor SharedState<Content: SharedContent>: CancellableService {
     private let path: String
     /// The API route on which peers receive the value.
     private let route: AgentRoute<String, NoContent>
@@ -43,10 +42,8 @@ actor SharedState<Content: SharedContent>: Service {
         self.content = content
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat { await self.broadcast() } while (try? await SharedTimer.wait(.seconds(60))) != nil
-        }
+    func work() async {
+        repeat { await broadcast() } while (try? await SharedTimer.wait(.seconds(60))) != nil
     }
 
     @discardableResult func change<Result: Sendable>(_ body: @Sendable (inout Content) -> Result) async -> Result {

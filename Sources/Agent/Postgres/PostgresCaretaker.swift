@@ -1,13 +1,12 @@
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Watches this host's member of PostgreSQL. It moves the primary away from a drained host, keeps etcd's leader with
 /// the primary, and repairs a member that is stuck.
-actor PostgresCaretaker: Service {
+actor PostgresCaretaker: CancellableService {
     private static let interval = Duration.seconds(15)
 
     /// The latest report, or nil if the estate has no PostgreSQL.
@@ -36,9 +35,7 @@ actor PostgresCaretaker: Service {
         self.drainedAddresses = drainedAddresses
     }
 
-    func run() async throws { await cancelWhenGracefulShutdown { await self.watch() } }
-
-    private func watch() async {
+    func work() async {
         var last: Timestamped<[String]>?
         while (try? await SharedTimer.wait()) != nil {
             guard let cluster = config() else {

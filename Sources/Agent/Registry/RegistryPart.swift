@@ -10,7 +10,7 @@ import Systems
 import Timeouts
 
 /// Removes images from the estate's registry, regularly and when the operator asks.
-struct RegistryPart: AgentPart, Service {
+struct RegistryPart: AgentPart, CancellableService {
     private static let interval = Duration.seconds(6 * 3600)
     private static let retryInterval = Duration.seconds(3600)
 
@@ -40,13 +40,11 @@ struct RegistryPart: AgentPart, Service {
         }
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var pause = Self.retryInterval
-            while (try? await TaskClock.sleep(for: pause)) != nil {
-                let result = await context.logger.attempt("cleaning up the registry") { try await cleanIfInCharge() }
-                pause = result == true ? Self.interval : Self.retryInterval
-            }
+    func work() async {
+        var pause = Self.retryInterval
+        while (try? await TaskClock.sleep(for: pause)) != nil {
+            let result = await context.logger.attempt("cleaning up the registry") { try await cleanIfInCharge() }
+            pause = result == true ? Self.interval : Self.retryInterval
         }
     }
 

@@ -2,13 +2,12 @@ import Estate
 import FoundationEssentials
 import Logging
 import Platform
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Monitors disk usage on this host. Above the threshold it removes old logs, the build cache and unused images, in
 /// that order, until there is enough free space. It never removes volumes or containers.
-actor SpaceGuard: Service {
+actor SpaceGuard: CancellableService {
     struct Totals: Sendable, Equatable {
         var images = 0
         var bytes = 0
@@ -54,10 +53,8 @@ actor SpaceGuard: Service {
         self.logger = logger
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            repeat { await self.pass() } while await self.pause()
-        }
+    func work() async {
+        repeat { await pass() } while await pause()
     }
 
     private func pause() async -> Bool { (try? await TaskClock.sleep(for: .seconds(30))) != nil }

@@ -8,7 +8,7 @@ import Systems
 
 /// Monitors the fsync guard, the service that kills processes whose writes Ceph has refused. Each kill becomes an
 /// event.
-struct FsyncGuardPart: AgentPart, Service {
+struct FsyncGuardPart: AgentPart, CancellableService {
     let system = SystemName("fsync-guard")
     let host: String
     let journal: Journal
@@ -45,13 +45,11 @@ struct FsyncGuardPart: AgentPart, Service {
         return state == .active
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var position = storedPosition
-            repeat {
-                position = await recordKills(after: position)
-            } while (try? await SharedTimer.wait(.seconds(30))) != nil
-        }
+    func work() async {
+        var position = storedPosition
+        repeat {
+            position = await recordKills(after: position)
+        } while (try? await SharedTimer.wait(.seconds(30))) != nil
     }
 
     var storedPosition: Int? { HostFile.text(positionPath).flatMap { Int($0) } }

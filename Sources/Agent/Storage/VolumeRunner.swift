@@ -1,12 +1,11 @@
 import Hosts
 import Planning
-import ServiceLifecycle
 import Synchronization
 import Timeouts
 
 /// Runs commands that modify the volumes' file system as child processes with a timeout. On a hung file system not even
 /// a signal ends a child. The caller then gets a timeout error, and only this service keeps waiting.
-final class VolumeRunner: Service {
+final class VolumeRunner: CancellableService {
     /// One child process and its result.
     private final class Job: Sendable {
         let command: Command
@@ -34,14 +33,12 @@ final class VolumeRunner: Service {
     /// Whether any child process is still running after its timeout.
     var isHung: Bool { stuck.withLock { !$0.isEmpty } }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                for await job in self.jobs {
-                    group.addTask {
-                        await job.perform()
-                        self.stuck.withLock { $0[ObjectIdentifier(job)] = nil }
-                    }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            for await job in self.jobs {
+                group.addTask {
+                    await job.perform()
+                    self.stuck.withLock { $0[ObjectIdentifier(job)] = nil }
                 }
             }
         }

@@ -2,12 +2,11 @@ import AgentAPI
 import Engines
 import FoundationEssentials
 import Logging
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Follows Docker's event stream, and reconnects when Docker restarts.
-struct EventWatcher: Service {
+struct EventWatcher: CancellableService {
     static let filters: Docker.Filters = [
         "type": ["container", "node", "service", "config"],
         // Let Docker filter out the exec events, which health checks produce constantly.
@@ -20,26 +19,24 @@ struct EventWatcher: Service {
     let journal: Journal
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var backoff = Backoff(first: .milliseconds(100))
-            var deaths = CrashDetector()
-            while !Task.isCancelled {
-                do {
-                    let events = try await docker.events(filters: Self.filters)
-                    // Read the current state, because events may have been missed while disconnected.
-                    await tableController.markRulesStale()
-                    await tableController.noteActivity()
-                    backoff.reset()
-                    for try await event in events { await handle(event, &deaths) }
-                    logger.warning("Docker closed its event stream")
-                } catch is CancellationError {
-                    return
-                } catch {
-                    logger.debug("Docker's events cannot be read", metadata: ["problem": "\(error)"])
-                }
-                guard (try? await TaskClock.sleep(for: backoff.next())) != nil else { return }
+    func work() async {
+        var backoff = Backoff(first: .milliseconds(100))
+        var deaths = CrashDetector()
+        while !Task.isCancelled {
+            do {
+                let events = try await docker.events(filters: Self.filters)
+                // Read the current state, because events may have been missed while disconnected.
+                await tableController.markRulesStale()
+                await tableController.noteActivity()
+                backoff.reset()
+                for try await event in events { await handle(event, &deaths) }
+                logger.warning("Docker closed its event stream")
+            } catch is CancellationError {
+                return
+            } catch {
+                logger.debug("Docker's events cannot be read", metadata: ["problem": "\(error)"])
             }
+            guard (try? await TaskClock.sleep(for: backoff.next())) != nil else { return }
         }
     }
 

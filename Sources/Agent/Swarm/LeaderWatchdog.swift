@@ -3,14 +3,13 @@ import Hosts
 import Logging
 import Planning
 import Platform
-import ServiceLifecycle
 
 /// Restarts this host's Docker if it is the Swarm leader but dispatches no tasks. It also makes nodes register again
 /// that Swarm wrongly lists as down.
 ///
 /// A manager that loses the leadership while taking it can get stuck (moby issue 42314). If Raft elects it again, it
 /// neither assigns tasks nor tracks nodes. Nothing is deployed, moved or restarted until its Docker restarts.
-struct LeaderWatchdog: Service {
+struct LeaderWatchdog: CancellableService {
     let journal: Journal
     let host: String
     var leader: LeaderTask
@@ -18,20 +17,18 @@ struct LeaderWatchdog: Service {
     var nodes: @Sendable () async -> [HostStatus.Node]
     var pause: @Sendable () async throws -> Void = { try await SharedTimer.wait(.seconds(20)) }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            // Skip the first passes as leader, because Docker's log may still have errors about the previous leader.
-            var passesAsLeader = 0
-            await leader.run("checking Docker's dispatcher") {
-                try await pause()
-            } leading: {
-                passesAsLeader += 1
-                if passesAsLeader > 3 { await pass() }
-                await reconnectDownNodes()
-            } following: {
-                passesAsLeader = 0
-                await reconnectDownNodes()
-            }
+    func work() async {
+        // Skip the first passes as leader, because Docker's log may still have errors about the previous leader.
+        var passesAsLeader = 0
+        await leader.run("checking Docker's dispatcher") {
+            try await pause()
+        } leading: {
+            passesAsLeader += 1
+            if passesAsLeader > 3 { await pass() }
+            await reconnectDownNodes()
+        } following: {
+            passesAsLeader = 0
+            await reconnectDownNodes()
         }
     }
 

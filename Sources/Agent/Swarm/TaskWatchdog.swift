@@ -4,13 +4,12 @@ import Estate
 import FoundationEssentials
 import Logging
 import Platform
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Restarts tasks that Swarm leaves pending, holds back needlessly, or does not replace after Docker stopped.
 /// ``StuckTasks``, ``HeldTasks`` and ``CompletedTask`` detect these cases.
-struct TaskWatchdog: Service {
+struct TaskWatchdog: CancellableService {
     let docker: Docker.Client
     let peers: Peers
     let tableController: RoutingTableController
@@ -20,30 +19,28 @@ struct TaskWatchdog: Service {
     let address: String
     let leader: LeaderTask
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var stuck = StuckTasks()
-            var held = HeldTasks()
-            var settled: Set<String> = []
-            let start = TaskClock.now
-            await leader.run("restarting stuck tasks") {
-                try await SharedTimer.wait(for: tableController.readingAvailable, .seconds(5))
-            } leading: {
-                guard let reading = await tableController.lastReading() else { return }
-                let unavailable = reading.snapshot.nodes.count { !$0.isReady || $0.spec?.availability != .active }
-                let now = TaskClock.now - start
-                for id in stuck.next(reading.waiting, unavailableNodes: unavailable, isLeader: true, now: now) {
-                    if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
-                }
-                await settle(reading, &settled)
-                for task in held.next(reading.held, isLeader: true, now: TaskClock.now - start) {
-                    await release(task, reading)
-                }
-            } following: {
-                guard await tableController.lastReading() != nil else { return }
-                _ = stuck.next([], isLeader: false, now: TaskClock.now - start)
-                _ = held.next([], isLeader: false, now: TaskClock.now - start)
+    func work() async {
+        var stuck = StuckTasks()
+        var held = HeldTasks()
+        var settled: Set<String> = []
+        let start = TaskClock.now
+        await leader.run("restarting stuck tasks") {
+            try await SharedTimer.wait(for: tableController.readingAvailable, .seconds(5))
+        } leading: {
+            guard let reading = await tableController.lastReading() else { return }
+            let unavailable = reading.snapshot.nodes.count { !$0.isReady || $0.spec?.availability != .active }
+            let now = TaskClock.now - start
+            for id in stuck.next(reading.waiting, unavailableNodes: unavailable, isLeader: true, now: now) {
+                if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
             }
+            await settle(reading, &settled)
+            for task in held.next(reading.held, isLeader: true, now: TaskClock.now - start) {
+                await release(task, reading)
+            }
+        } following: {
+            guard await tableController.lastReading() != nil else { return }
+            _ = stuck.next([], isLeader: false, now: TaskClock.now - start)
+            _ = held.next([], isLeader: false, now: TaskClock.now - start)
         }
     }
 

@@ -67,7 +67,7 @@ struct TunnelPart: AgentPart {
 }
 
 /// Starts and stops the Cloudflare Tunnel connector (cloudflared) according to Caddy's health.
-struct ConnectorController: Service {
+struct ConnectorController: CancellableService {
     private struct Ready: Decodable {
         var readyConnections: Int
         var connectorId: String?
@@ -83,12 +83,10 @@ struct ConnectorController: Service {
     /// access may depend on it.
     var othersServe: @Sendable () async -> Bool
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var gate = ConnectorGate()
-            while (try? await SharedTimer.wait()) != nil {
-                if isWanted() { await pass(&gate) }
-            }
+    func work() async {
+        var gate = ConnectorGate()
+        while (try? await SharedTimer.wait()) != nil {
+            if isWanted() { await pass(&gate) }
         }
     }
 

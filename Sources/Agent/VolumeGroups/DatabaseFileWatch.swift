@@ -1,12 +1,11 @@
 import Estate
 import Logging
 import Planning
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Warns of database files in volumes that several hosts have mounted. Only the leader's agent searches.
-struct DatabaseFileWatch: Service {
+struct DatabaseFileWatch: CancellableService {
     let context: AgentContext
     let files: VolumeFiles
     /// One database file for each volume that has any.
@@ -16,21 +15,19 @@ struct DatabaseFileWatch: Service {
     /// After a search, a volume is left alone for this many times as long as the search took.
     private static let restFactor = 300
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var due: [String: TaskClock.Instant] = [:]
-            await context.leader.run("searching shared volumes for database files") {
-                try await SharedTimer.wait(Self.interval)
-            } leading: {
-                for volume in await sharedVolumes().keys where due[volume].map({ $0 <= .now }) ?? true {
-                    let start = TaskClock.now
-                    await context.logger.attempt("searching \(volume) for database files") { try await search(volume) }
-                    due[volume] = .now + (.now - start) * Self.restFactor
-                }
-            } following: {
-                due = [:]
-                found.put([:])
+    func work() async {
+        var due: [String: TaskClock.Instant] = [:]
+        await context.leader.run("searching shared volumes for database files") {
+            try await SharedTimer.wait(Self.interval)
+        } leading: {
+            for volume in await sharedVolumes().keys where due[volume].map({ $0 <= .now }) ?? true {
+                let start = TaskClock.now
+                await context.logger.attempt("searching \(volume) for database files") { try await search(volume) }
+                due[volume] = .now + (.now - start) * Self.restFactor
             }
+        } following: {
+            due = [:]
+            found.put([:])
         }
     }
 

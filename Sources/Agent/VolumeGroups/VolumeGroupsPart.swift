@@ -10,7 +10,7 @@ import ServiceLifecycle
 import Systems
 
 /// Moves the node labels that keep the services of a shared volume together, as ``GroupPlacement`` decides.
-struct VolumeGroupsPart: AgentPart, Service {
+struct VolumeGroupsPart: AgentPart, CancellableService {
     let system = SystemName("volume-groups")
     private let context: AgentContext
     private let fence: Fence
@@ -37,11 +37,9 @@ struct VolumeGroupsPart: AgentPart, Service {
         return notes.isEmpty ? nil : SystemHealth(notes: notes)
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await SharedTimer.wait(for: context.table.snapshotTaken, .seconds(60))) != nil {
-                await context.logger.attempt("placing the services that share a volume") { try await pass() }
-            }
+    func work() async {
+        while (try? await SharedTimer.wait(for: context.table.snapshotTaken, .seconds(60))) != nil {
+            await context.logger.attempt("placing the services that share a volume") { try await pass() }
         }
     }
 

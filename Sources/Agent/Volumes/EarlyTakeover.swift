@@ -1,6 +1,5 @@
 import Engines
 import Logging
-import ServiceLifecycle
 import Synchronization
 import Timeouts
 
@@ -8,7 +7,7 @@ import Timeouts
 ///
 /// Docker mounts a volume once to create a container, and again to start it. The first mount only fills an empty volume
 /// from the image, so a volume that has files needs no lock for it. See docs/internals/files.md, "Taking over a volume".
-final class EarlyTakeover: Service {
+final class EarlyTakeover: CancellableService {
     /// The mount waits for the lock if Docker takes longer than this many seconds to list its containers.
     private static let listingTimeout = 2.0
 
@@ -25,13 +24,11 @@ final class EarlyTakeover: Service {
         self.isFailingOver = isFailingOver
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                for await name in self.wanted.stream {
-                    // The mount that starts the container tries again, and reports a failure to Docker.
-                    group.addTask { try? await self.controller.lockInAdvance(name) }
-                }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            for await name in self.wanted.stream {
+                // The mount that starts the container tries again, and reports a failure to Docker.
+                group.addTask { try? await self.controller.lockInAdvance(name) }
             }
         }
     }

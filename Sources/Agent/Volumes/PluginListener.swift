@@ -2,22 +2,19 @@ import Glibc
 import Hosts
 import Hummingbird
 import Logging
-import ServiceLifecycle
 import Timeouts
 
 /// Serves the volume driver on Docker's plugin socket. If another process, such as ``FallbackVolumeDriver``, replaces the
 /// socket, this binds the path again.
-struct PluginListener: Service {
+struct PluginListener: CancellableService {
     let path: String
     let plugin: VolumePlugin
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while !Task.isCancelled {
-                await serve()
-                guard (try? await TaskClock.sleep(for: .milliseconds(500))) != nil else { return }
-            }
+    func work() async {
+        while !Task.isCancelled {
+            await serve()
+            guard (try? await TaskClock.sleep(for: .milliseconds(500))) != nil else { return }
         }
     }
 

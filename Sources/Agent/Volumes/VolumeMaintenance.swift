@@ -1,13 +1,12 @@
 import Estate
 import FoundationEssentials
 import Logging
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Purges the trash, applies quotas and takes scheduled snapshots. With Ceph only the Swarm leader's agent does this.
 /// With the `directory` engine each host purges its own trash.
-struct VolumeMaintenance: Service {
+struct VolumeMaintenance: CancellableService {
     let files: VolumeFiles
     let trash: VolumeTrash
     let journal: Journal
@@ -17,13 +16,11 @@ struct VolumeMaintenance: Service {
     /// The registry's size and quota. Only the Swarm leader's agent knows them.
     var registryUsage = ObservableValue<VolumeFiles.Measure?>(nil)
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                group.addTask { while await pause(.seconds(30)) { await pass() } }
-                // Purging a large volume is slow, so it runs separately from quotas and snapshots.
-                group.addTask { while await pause(.seconds(300)) { await empty() } }
-            }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { while await pause(.seconds(30)) { await pass() } }
+            // Purging a large volume is slow, so it runs separately from quotas and snapshots.
+            group.addTask { while await pause(.seconds(300)) { await empty() } }
         }
     }
 

@@ -1,13 +1,12 @@
 import FoundationEssentials
 import Hosts
 import Logging
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Measures the size and growth of volumes in the background. CephFS tracks sizes, but walking a plain directory can
 /// take longer than a request may wait.
-actor VolumeMeter: Service {
+actor VolumeMeter: CancellableService {
     struct Reading: Sendable, Equatable {
         var measure: VolumeFiles.Measure
         /// The growth in bytes per day.
@@ -32,13 +31,11 @@ actor VolumeMeter: Service {
     }
 
     /// Measures a minute after startup, then every hour and on demand.
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var pause = Duration.seconds(60)
-            while (try? await self.wanted.wait(upTo: pause)) != nil {
-                await self.measure()
-                pause = .seconds(3600)
-            }
+    func work() async {
+        var pause = Duration.seconds(60)
+        while (try? await wanted.wait(upTo: pause)) != nil {
+            await measure()
+            pause = .seconds(3600)
         }
     }
 

@@ -1,10 +1,9 @@
 import Engines
 import Logging
-import ServiceLifecycle
 import Systems
 
 /// Periodically reconciles the held volumes with Docker's containers, and ensures that Docker has loaded the driver.
-struct VolumeReconciler: Service {
+struct VolumeReconciler: CancellableService {
     let docker: Docker.Client
     let controller: VolumeController
     let logger: Logger
@@ -18,22 +17,20 @@ struct VolumeReconciler: Service {
         var loadedSince: Duration?
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var memory = Memory()
-            var lastProblem: String?
-            while !Task.isCancelled {
-                do {
-                    try await pass(&memory)
-                    lastProblem = nil
-                } catch {
-                    if !Task.isCancelled, lastProblem != "\(error)" {
-                        logger.warning("cannot reconcile volumes with containers", metadata: ["problem": "\(error)"])
-                    }
-                    lastProblem = "\(error)"
+    func work() async {
+        var memory = Memory()
+        var lastProblem: String?
+        while !Task.isCancelled {
+            do {
+                try await pass(&memory)
+                lastProblem = nil
+            } catch {
+                if !Task.isCancelled, lastProblem != "\(error)" {
+                    logger.warning("cannot reconcile volumes with containers", metadata: ["problem": "\(error)"])
                 }
-                guard (try? await pause()) != nil else { return }
+                lastProblem = "\(error)"
             }
+            guard (try? await pause()) != nil else { return }
         }
     }
 
