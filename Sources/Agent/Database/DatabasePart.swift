@@ -119,13 +119,7 @@ struct DatabasePart: AgentPart {
 
     private static func config(at path: String) -> @Sendable () -> DatabaseCluster? {
         let cache = FileCache<DatabaseCluster?>()
-        return {
-            cache.value(of: path) {
-                FileManager.default.contents(atPath: path).flatMap {
-                    try? JSONDecoder().decode(DatabaseCluster.self, from: $0)
-                }
-            }
-        }
+        return { cache.value(of: path) { HostFile.json(DatabaseCluster.self, at: path) } }
     }
 
     /// Returns the drained hosts, or nil if this host is not the Swarm leader.

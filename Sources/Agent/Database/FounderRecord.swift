@@ -14,7 +14,7 @@ struct FounderRecord {
 
     init(path: String) {
         self.path = path
-        names = HostFile.read(path).flatMap { try? JSONDecoder().decode(Set<String>.self, from: Data($0)) } ?? []
+        names = HostFile.json(Set<String>.self, at: path) ?? []
         saved = names
     }
 

@@ -38,10 +38,7 @@ struct LocalMemberProbe: Sendable {
         host.isHeld = host.unit == .stopped && has(DatabaseNames.ran) && !has(DatabaseNames.wanted)
         let arguments = HostFile.text("/proc/\(unit[.process] ?? "0")/cmdline")?.split(separator: "\0") ?? []
         host.isBootstrapping = has(DatabaseNames.newCluster) || arguments.contains("--wsrep-new-cluster")
-        host.forks =
-            HostFile.read(root + DatabaseNames.forks).flatMap {
-                try? JSONDecoder().decode([HostDatabase.Fork].self, from: Data($0))
-            } ?? []
+        host.forks = HostFile.json([HostDatabase.Fork].self, at: root + DatabaseNames.forks) ?? []
         let state = parseStateFile("grastate.dat")
         host.wasLast = state["safe_to_bootstrap"] == [["1"]]
         host.view = view()

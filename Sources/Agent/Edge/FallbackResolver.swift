@@ -1,4 +1,3 @@
-import FoundationEssentials
 import Glibc
 import Hosts
 import Logging
@@ -72,10 +71,7 @@ struct FallbackResolver: Sendable {
     }
 
     private func borrowSocket() throws -> Int32? {
-        let shared = note.value(of: socketNote) {
-            let data = FileManager.default.contents(atPath: socketNote)
-            return data.flatMap { try? JSONDecoder().decode(SharedDescriptor.self, from: $0) }
-        }
+        let shared = note.value(of: socketNote) { HostFile.json(SharedDescriptor.self, at: socketNote) }
         return try shared?.duplicate()
     }
 }

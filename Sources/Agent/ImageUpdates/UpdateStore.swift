@@ -29,11 +29,7 @@ actor UpdateStore {
 
     nonisolated var stacks: [StackUpdates] {
         ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).filter { $0.hasSuffix(".json") }
-            .sorted().compactMap {
-                HostFile.read("\(directory)/\($0)").flatMap {
-                    try? JSONDecoder().decode(StackUpdates.self, from: Data($0))
-                }
-            }
+            .sorted().compactMap { HostFile.json(StackUpdates.self, at: "\(directory)/\($0)") }
     }
 
     nonisolated var logins: [String: Docker.Login] {

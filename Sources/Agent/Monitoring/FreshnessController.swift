@@ -1,4 +1,3 @@
-import FoundationEssentials
 import Hosts
 import Systems
 
@@ -28,9 +27,7 @@ struct FreshnessController: CancellableService {
     }
 
     private func readings() async -> [Reading] {
-        guard let data = HostFile.read(MonitoringSystem.watches),
-            let watches = try? JSONDecoder().decode([FreshnessWatch].self, from: Data(data))
-        else { return [] }
+        guard let watches = HostFile.json([FreshnessWatch].self, at: MonitoringSystem.watches) else { return [] }
         return await withTaskGroup(of: Reading.self) { group in
             for watch in watches {
                 group.addTask {

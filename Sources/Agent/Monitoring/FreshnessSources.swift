@@ -75,9 +75,7 @@ struct FreshnessSources: Sendable {
     }
 
     private static func postgresQuery(_ sql: String, in database: String, as user: String) -> Command {
-        let settings = HostFile.read(PostgresRouterSystem.path).flatMap {
-            try? JSONDecoder().decode(PostgresRouterSettings.self, from: Data($0))
-        }
+        let settings = HostFile.json(PostgresRouterSettings.self, at: PostgresRouterSystem.path)
         let login = ["PGHOST": "127.0.0.1", "PGUSER": user, "PGDATABASE": database, "PGCLIENTENCODING": "UTF8"]
         let session = "SET timezone = 'UTC'; SET datestyle = ISO; SET statement_timeout = '5s'; BEGIN READ ONLY"
         return Command(

@@ -50,9 +50,7 @@ struct HeartbeatStore: Service {
     }
 
     static let configured: @Sendable () -> [HeartbeatWatch] = {
-        HostFile.read(MonitoringSystem.heartbeats).flatMap {
-            try? JSONDecoder().decode([HeartbeatWatch].self, from: Data($0))
-        } ?? []
+        HostFile.json([HeartbeatWatch].self, at: MonitoringSystem.heartbeats) ?? []
     }
 
     func run() async throws { try await state.run() }

@@ -82,7 +82,5 @@ actor SharedState<Content: SharedContent>: CancellableService {
         Logger.agent.attempt("writing \(path)") { try HostFile.write(path, Array(data), mode: "0600") }
     }
 
-    private static func read(_ path: String) -> Content {
-        HostFile.read(path).flatMap { try? JSONDecoder().decode(Content.self, from: Data($0)) } ?? Content()
-    }
+    private static func read(_ path: String) -> Content { HostFile.json(Content.self, at: path) ?? Content() }
 }

@@ -1,5 +1,4 @@
 import Estate
-import FoundationEssentials
 import Hosts
 import Systems
 
@@ -8,9 +7,7 @@ struct InstalledJobs: Sendable {
     private let cache = FileCache<[Job]>()
 
     var all: [Job] {
-        cache.value(of: JobsSystem.path) {
-            HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? []
-        }
+        cache.value(of: JobsSystem.path) { HostFile.json([Job].self, at: JobsSystem.path) ?? [] }
     }
 
     /// The Unix time at which the jobs or their time zone last changed.

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Hosts
 import Logging
 import Systems
 
@@ -6,10 +7,7 @@ import Systems
 struct TableStore: Sendable {
     let path: String
 
-    func read() -> RoutingTable? {
-        guard let data = FileManager.default.contents(atPath: path) else { return nil }
-        return try? JSONDecoder().decode(RoutingTable.self, from: data)
-    }
+    func read() -> RoutingTable? { HostFile.json(RoutingTable.self, at: path) }
 
     /// Saves the table. A failure is only logged, because routing uses the copy in memory and must survive a full disk.
     func write(_ table: RoutingTable) {

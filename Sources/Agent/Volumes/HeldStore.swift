@@ -13,9 +13,7 @@ protocol HeldStore: Sendable {
 struct HeldFile: HeldStore {
     let path: String
 
-    func read() -> HeldVolumes? {
-        HostFile.read(path).flatMap { try? JSONDecoder().decode(HeldVolumes.self, from: Data($0)) }
-    }
+    func read() -> HeldVolumes? { HostFile.json(HeldVolumes.self, at: path) }
 
     func write(_ held: HeldVolumes) throws {
         try HostFile.write(path, Array(try JSONEncoder().encode(held)), mode: "0600", owner: nil, group: nil)

@@ -26,8 +26,7 @@ actor VolumeMeter: CancellableService {
     ) {
         self.files = files
         self.path = path
-        let saved = HostFile.read(path).flatMap { try? JSONDecoder().decode(VolumeHistory.self, from: Data($0)) }
-        history = saved ?? VolumeHistory()
+        history = HostFile.json(VolumeHistory.self, at: path) ?? VolumeHistory()
     }
 
     /// Measures a minute after startup, then every hour and on demand.
