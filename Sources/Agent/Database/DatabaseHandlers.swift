@@ -74,10 +74,8 @@ extension EstateSessions {
         var missing: [String: String] = [:]
         do { hosts[host] = try await router.sessions() } catch { missing[host] = "\(error)" }
         for reply in await others {
-            switch reply.answer {
-            case .success(let sessions): hosts[reply.peer.name] = sessions
-            case .failure(let failure): missing[reply.peer.name] = failure.description
-            }
+            hosts[reply.peer.name] = reply.value
+            missing[reply.peer.name] = reply.problem
         }
         return EstateSessions(hosts, missing: missing)
     }

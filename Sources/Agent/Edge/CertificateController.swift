@@ -102,13 +102,7 @@ struct CertificateController: CancellableService {
     }
 
     private func copyFromPeers(into files: CertificateFiles, from orderer: String?, except silent: Set<String>) async {
-        let answering = Peers(
-            all: peers.all.filter { !silent.contains($0.address) },
-            http: peers.http,
-            deadline: peers.deadline
-        )
-        let answers =
-            await answering.ask(EdgeAPI.certificates)
+        let answers = await peers.without(silent).ask(EdgeAPI.certificates)
         var own = Dictionary(files.all().map { ($0.name, $0) }) { first, _ in first }
         lazy var authorities = CertificateAuthorities(
             files: [CertificateAuthorities.machine, wayIn.acme?.root].compactMap(\.self)

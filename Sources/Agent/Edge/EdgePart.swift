@@ -130,12 +130,7 @@ struct EdgePart: AgentPart {
             let checks = call.query("check") == "true"
             let own = await checkedStatus(if: checks)
             let others = await peers.ask(EdgeAPI.host.query("check", checks))
-            let all = others.map { reply in
-                switch reply.answer {
-                case .success(let status): status
-                case .failure(let failure): EdgeStatus(host: reply.peer.name, problem: failure.description)
-                }
-            }
+            let all = others.map { $0.value ?? EdgeStatus(host: $0.peer.name, problem: $0.problem) }
             return (all + [own]).sorted { $0.host < $1.host }
         }
     }

@@ -57,6 +57,7 @@ struct Peers: Sendable {
 
         /// The decoded response, or nil if the request failed.
         var value: Value? { try? answer.get() }
+        var problem: String? { if case .failure(let failure) = answer { failure.description } else { nil } }
     }
 
     /// Queries all peers in parallel, and returns their replies in the order of the estate's hosts.

@@ -95,10 +95,8 @@ struct AgentServer: Sendable {
         async let others = status.peers.ask(JournalAPI.events.query("limit", request.limit).query("since", since))
         var merged = EstateEvents(events: try await journal.entries(since: request.since, limit: request.limit))
         for reply in await others {
-            switch reply.answer {
-            case .success(let events): merged.events += events
-            case .failure(let failure): merged.missing[reply.peer.name] = failure.description
-            }
+            merged.events += reply.value ?? []
+            merged.missing[reply.peer.name] = reply.problem
         }
         merged.events.sort { ($0.time, $0.host, $0.id) > ($1.time, $1.host, $1.id) }
         merged.removeCopies()

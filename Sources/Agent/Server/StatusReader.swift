@@ -177,10 +177,8 @@ struct StatusReader: Sendable {
         case .failure(let error): all.missing[settings.host] = "\(error)"
         }
         for reply in await others {
-            switch reply.answer {
-            case .success(let containers): all.containers += containers
-            case .failure(let failure): all.missing[reply.peer.name] = failure.description
-            }
+            all.containers += reply.value ?? []
+            all.missing[reply.peer.name] = reply.problem
         }
         all.containers.sort { ($0.host, $0.name, $0.id) < ($1.host, $1.name, $1.id) }
         return all

@@ -43,12 +43,7 @@ struct TunnelPart: AgentPart {
         router.serve(TunnelAPI.host) { _ in await controller.status() }
         router.serve(TunnelAPI.estate) { _ in
             let others = await peers.ask(TunnelAPI.host)
-            let all = others.map { reply in
-                switch reply.answer {
-                case .success(let status): status
-                case .failure(let failure): TunnelStatus(host: reply.peer.name, problem: failure.description)
-                }
-            }
+            let all = others.map { $0.value ?? TunnelStatus(host: $0.peer.name, problem: $0.problem) }
             return (all + [await controller.status()]).sorted { $0.host < $1.host }
         }
     }

@@ -88,13 +88,8 @@ struct VolumeReader: Sendable {
         async let own = own()
         let others = await peers.ask(VolumesAPI.host)
         var missing: [String: String] = [:]
-        var hosts = [await own]
-        for reply in others {
-            switch reply.answer {
-            case .success(let volumes): hosts.append(volumes)
-            case .failure(let failure): missing[reply.peer.name] = failure.description
-            }
-        }
+        for reply in others { missing[reply.peer.name] = reply.problem }
+        let hosts: [HostVolumes] = await [own] + others.compactMap(\.value)
         return EstateVolumes(merging: hosts, missing: missing)
     }
 }
