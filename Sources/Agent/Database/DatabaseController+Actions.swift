@@ -86,13 +86,12 @@ extension DatabaseController {
         await look()
         await observeCluster(cluster)
         try await resume(without: request.without, isForced: request.isForced)
-        let note = JournalNote(
+        await journal.note(
             who: request.who,
             what: "database recovered",
             subject: host,
             detail: request.without.isEmpty ? "" : "without \(request.without.joined(separator: ", "))"
         )
-        await Logger.agent.attempt("recording an event") { try await journal.record(note) }
         requestPass()
     }
 

@@ -37,9 +37,9 @@ package actor Journal {
     }
 
     /// Records an event that the agent observed. Errors such as a full disk are only logged.
-    package func note(what: String, subject: String = "", detail: String = "") {
+    package func note(who: String = "agent", what: String, subject: String = "", detail: String = "") {
         Logger.agent.attempt("recording an event") {
-            try record(JournalNote(who: "agent", what: what, subject: subject, detail: detail))
+            try record(JournalNote(who: who, what: what, subject: subject, detail: detail))
         }
     }
 

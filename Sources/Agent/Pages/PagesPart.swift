@@ -3,7 +3,6 @@ import Estate
 import FoundationEssentials
 import HTTPTypes
 import Hummingbird
-import Logging
 import Planning
 import ServiceLifecycle
 import Systems
@@ -51,13 +50,12 @@ struct PagesPart: AgentPart {
     }
 
     private func record(_ request: MaintenanceRequest) async {
-        let note = JournalNote(
+        await journal.note(
             who: request.who,
             what: request.message == nil ? "maintenance off" : "maintenance on",
             subject: request.routes.joined(separator: ", "),
             detail: request.message ?? ""
         )
-        await Logger.agent.attempt("recording an event") { try await journal.record(note) }
     }
 
     func health() async -> SystemHealth? {

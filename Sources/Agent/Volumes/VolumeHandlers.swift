@@ -2,7 +2,6 @@ import AgentAPI
 import Estate
 import FoundationEssentials
 import Hummingbird
-import Logging
 import NIOCore
 import Planning
 import Systems
@@ -143,14 +142,5 @@ extension VolumeHandlers {
             detail: name
         )
         return VolumeReply(snapshots: [name], path: try files.config().path(of: request.volume) + "/.snap/\(name)")
-    }
-}
-
-extension Journal {
-    /// Records an action that the agent performed at the request of `who`.
-    func note(who: String, what: String, subject: String, detail: String = "") {
-        Logger.agent.attempt("recording an event") {
-            try record(JournalNote(who: who, what: what, subject: subject, detail: detail))
-        }
     }
 }
