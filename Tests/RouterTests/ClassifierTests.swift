@@ -20,6 +20,7 @@ import Testing
         "CHECKSUM TABLE t",
         "SELECT a FROM t -- FOR UPDATE", "SELECT a --1 FROM t", "SELECT NOW(), DATABASE(), UUID()",
         "SELECT LEFT(a, 2) FROM t", "SELECT a FROM t WHERE MATCH (a) AGAINST ('x' IN BOOLEAN MODE)",
+        "SELECT AVG(a) FROM t", "SELECT b, avg(a) OVER (PARTITION BY b) FROM t",
     ])
     func `a read-only statement may run on any member`(text: String) {
         #expect(Self.classify(text) == Statement(kind: .read, place: .anywhere))
