@@ -29,8 +29,6 @@ struct BalancePart: AgentPart, CancellableService {
 
     var services: [any Service] { context.peers.all.isEmpty ? [] : [self] }
 
-    private var agent: AgentClient { AgentClient(socket: context.paths.socket, http: context.http) }
-
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(BalanceAPI.plan) { _ in
             try await requestedPlan()
@@ -100,11 +98,11 @@ struct BalancePart: AgentPart, CancellableService {
     }
 
     private func estateStatus() async throws -> EstateStatus {
-        try await agent.get(StatusAPI.estate.query("followed", true))
+        try await context.agent.get(StatusAPI.estate.query("followed", true))
     }
 
     private func balance(of status: EstateStatus) async throws -> Balance {
-        let running = try await agent.get(SwarmAPI.estateContainers).containers.filter { container in
+        let running = try await context.agent.get(SwarmAPI.estateContainers).containers.filter { container in
             container.state == .running && !container.service.isEmpty
         }
         let containers = Dictionary(grouping: running) { container in

@@ -21,8 +21,6 @@ struct ConsoleDetailsReader: Sendable {
         }
     }
 
-    private var agent: AgentClient { AgentClient(socket: context.paths.socket, http: context.http) }
-
     private func read(_ selection: ConsoleDetails.Selection, isLocal: Bool) async -> ConsoleDetails {
         let wanted = selection.reports
         let name = selection.service ?? ""
@@ -30,8 +28,12 @@ struct ConsoleDetailsReader: Sendable {
         async let service: ServiceDetails? = report(if: ConsoleUsers.isPlain(name)) {
             await readService(name, isLocal: isLocal)
         }
-        async let jobs: [JobStatus]? = report(if: wanted.contains(.jobs)) { try await readOwn(JobsAPI.estate) }
-        async let edges: [EdgeStatus]? = report(if: wanted.contains(.edges)) { try await readOwn(EdgeAPI.estate) }
+        async let jobs: [JobStatus]? = report(if: wanted.contains(.jobs)) {
+            try await context.agent.get(JobsAPI.estate)
+        }
+        async let edges: [EdgeStatus]? = report(if: wanted.contains(.edges)) {
+            try await context.agent.get(EdgeAPI.estate)
+        }
         async let updates: [UpdateStatus]? = report(if: wanted.contains(.updates)) { try await readUpdates() }
         async let databases: [DatabaseSize]? = report(if: wanted.contains(.databases)) {
             try await readDatabases(isLocal: isLocal)
@@ -64,11 +66,6 @@ struct ConsoleDetailsReader: Sendable {
         return value
     }
 
-    private func readOwn<Value: Decodable>(_ route: AgentRoute<NoContent, Value>) async throws -> Value? {
-        let value: Value = try await agent.get(route)
-        return value
-    }
-
     private func readService(_ name: String, isLocal: Bool) async -> ServiceDetails? {
         if let service = try? await context.docker.service(name) { return ServiceDetails(service) }
         guard !isLocal else { return nil }
@@ -85,7 +82,9 @@ struct ConsoleDetailsReader: Sendable {
 
     /// Asks the Swarm leader, because only its agent knows the progress of an update.
     private func readUpdates() async throws -> [UpdateStatus]? {
-        if await context.table.isLeader(context.settings.address) { return try await readOwn(ImageUpdatesAPI.list) }
+        if await context.table.isLeader(context.settings.address) {
+            return try await context.agent.get(ImageUpdatesAPI.list)
+        }
         guard let leader = await leadingPeer() else { return nil }
         let reply = await context.peers.ask(leader, ImageUpdatesAPI.list, NoContent(), within: .seconds(5))
         return try reply.get()

@@ -113,8 +113,6 @@ struct EdgePart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let files = files
-        let peers = context.peers
         router.serve(EdgeAPI.certificates) { _ in
             (files?.all() ?? []).map { CertificateSummary(name: $0.name, until: $0.until) }
         }
@@ -129,7 +127,7 @@ struct EdgePart: AgentPart {
         router.serve(EdgeAPI.estate) { call in
             let checks = call.query("check") == "true"
             let own = await checkedStatus(if: checks)
-            let others = await peers.ask(EdgeAPI.host.query("check", checks))
+            let others = await context.peers.ask(EdgeAPI.host.query("check", checks))
             let all = others.map { $0.value ?? EdgeStatus(host: $0.peer.name, problem: $0.problem) }
             return (all + [own]).sorted { $0.host < $1.host }
         }

@@ -39,7 +39,7 @@ struct ImageUpdatesPart: AgentPart {
                 fetcher: fetcher,
                 errors: RouteErrors(peers: context.peers),
                 volumes: volumes,
-                agent: AgentClient(socket: context.paths.socket, http: context.http)
+                agent: context.agent
             )
         )
         releases = ReleaseHandlers(controller: controller)

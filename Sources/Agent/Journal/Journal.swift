@@ -93,7 +93,7 @@ package actor Journal {
         let database = try SQLite(path: path)
         try database.run(script: "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL")
         let verdict = try database.rows("PRAGMA quick_check(1)") { $0.text(0) }.first ?? ""
-        guard verdict == "ok" else { throw SQLite.Failure(damage: verdict) }
+        guard verdict == "ok" else { throw SQLite.Failure.damage(verdict) }
         try database.run(
             script: """
                 CREATE TABLE IF NOT EXISTS entry (

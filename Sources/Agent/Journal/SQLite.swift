@@ -14,13 +14,8 @@ final class SQLite {
         var description: String
         var isDamage: Bool { code == SQLITE_CORRUPT || code == SQLITE_NOTADB }
 
-        init(code: Int32, description: String) {
-            self.code = code
-            self.description = description
-        }
-
         /// Creates a corruption error from the output of an integrity check.
-        init(damage: String) { self.init(code: SQLITE_CORRUPT, description: damage) }
+        static func damage(_ description: String) -> Failure { Failure(code: SQLITE_CORRUPT, description: description) }
     }
 
     /// One row of a query result. Columns are numbered from 0.

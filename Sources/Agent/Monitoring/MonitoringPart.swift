@@ -63,9 +63,6 @@ struct MonitoringPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let alertmanagers = alertmanagers
-        let watches = watches
-        let table = table
         router.serve(MonitoringAPI.alerts) { _ in
             async let known = watches.all()
             let (alerts, silences) = try await alertmanagers.first {
@@ -110,8 +107,6 @@ struct MonitoringPart: AgentPart {
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
-        let watches = watches
-        let heartbeats = watches.heartbeats
         queries.addGraphsRoute(to: router)
         router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
             let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)

@@ -17,7 +17,6 @@ struct PackageUpdatesPart: AgentPart {
     init(_ context: AgentContext, leaveDatabase: @escaping @Sendable () async -> Void) {
         nodes = NodeDrainController(docker: context.docker)
         let watch = PackageUpdateWatch(path: context.paths.updates)
-        let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
         // Accept drain requests from peers only if automatic upgrades are configured, because nothing else needs them.
         peerPostPaths = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
@@ -25,7 +24,7 @@ struct PackageUpdatesPart: AgentPart {
             watch,
             AutomaticUpgrader(
                 settings: context.settings,
-                status: { try? await agent.get(StatusAPI.estate) },
+                status: { try? await context.agent.get(StatusAPI.estate) },
                 nodes: nodes,
                 peers: context.peers,
                 leaveDatabase: leaveDatabase,

@@ -65,4 +65,6 @@ struct AgentContext: Sendable {
     let failingChecks = ObservableValue<[FailingCheck]>([])
 
     var leader: LeaderTask { LeaderTask(logger: logger) { await table.isLeader(settings.address) } }
+    /// A client for this agent's own API.
+    var agent: AgentClient { AgentClient(socket: paths.socket, http: http) }
 }

@@ -8,10 +8,8 @@ import NIOCore
 import NIOSSL
 import Planning
 import ServiceLifecycle
-import SwiftASN1
 import Systems
 import Timeouts
-import X509
 
 /// Serves the API on one socket or port. It retries if binding fails, for example because the address is not up yet.
 ///

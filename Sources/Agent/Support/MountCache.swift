@@ -20,7 +20,7 @@ final class MountCache<Value: Sendable>: Sendable {
         self.read = read
     }
 
-    deinit { forget() }
+    deinit { if let known = known.withLock({ $0 }) { close(known.descriptor) } }
 
     var value: Value {
         known.withLock { known in
@@ -31,13 +31,6 @@ final class MountCache<Value: Sendable>: Sendable {
             let value = read(HostFile.text(path) ?? "")
             known = descriptor < 0 ? nil : Known(descriptor: descriptor, value: value)
             return value
-        }
-    }
-
-    private func forget() {
-        known.withLock { known in
-            if let known { close(known.descriptor) }
-            known = nil
         }
     }
 

@@ -1,10 +1,4 @@
-import Dispatch
-import FoundationEssentials
-import Glibc
-import Logging
-import ServiceLifecycle
 import Synchronization
-import Systemd
 import Systems
 
 /// A copy of the routing table that the DNS resolver can read without awaiting an actor.

@@ -92,7 +92,7 @@ struct TaskWatchdog: CancellableService {
 
     private func free(_ service: SwarmView.Service) async {
         let why = "Swarm's scheduler left one of its tasks pending without a host"
-        await start(service, "restarted", because: why) { try await docker.forceUpdate(service: service.id) }
+        await restart(service, because: why) { try await docker.forceUpdate(service: service.id) }
     }
 
     /// Restarts a service whose task Swarm holds back needlessly. It does nothing during an update, because that would
@@ -103,7 +103,7 @@ struct TaskWatchdog: CancellableService {
             let all = try? await docker.tasks(filters: ["service": [task.service]]),
             HeldTasks.isForgotten(task.id, among: all.map(\.sibling))
         else { return }
-        await start(service, "restarted", because: "its new task was waiting for an old task that never ran") {
+        await restart(service, because: "its new task was waiting for an old task that never ran") {
             if state.update?.isRollback == true {
                 try await docker.forceRollBack(service: task.service, changing: Labels.rolledBack)
             } else {
@@ -112,17 +112,12 @@ struct TaskWatchdog: CancellableService {
         }
     }
 
-    private func start(
-        _ service: SwarmView.Service,
-        _ what: String,
-        because why: String,
-        _ body: () async throws -> Void
-    ) async {
+    private func restart(_ service: SwarmView.Service, because why: String, _ body: () async throws -> Void) async {
         do {
             try await body()
-            await journal.note(what: what, subject: service.name, detail: why)
+            await journal.note(what: "restarted", subject: service.name, detail: why)
         } catch {
-            await journal.note(what: "could not be \(what)", subject: service.name, detail: "\(error)")
+            await journal.note(what: "could not be restarted", subject: service.name, detail: "\(error)")
         }
         await tableController.noteActivity()
     }

@@ -38,8 +38,6 @@ struct TunnelPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let controller = controller
-        let peers = peers
         router.serve(TunnelAPI.host) { _ in await controller.status() }
         router.serve(TunnelAPI.estate) { _ in
             let others = await peers.ask(TunnelAPI.host)

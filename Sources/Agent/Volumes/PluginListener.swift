@@ -58,18 +58,13 @@ struct PluginListener: CancellableService {
     }
 
     private func watch() async {
-        let own = SocketFileIdentity.identity(of: path)
-        while SocketFileIdentity.identity(of: path) == own {
+        let own = socketIdentity
+        while socketIdentity == own {
             guard (try? await SharedTimer.wait()) != nil else { return }
         }
         logger.notice("the volume driver's socket was replaced", metadata: ["where": "\(path)"])
     }
-}
 
-/// Distinguishes a socket file from a later one at the same path.
-enum SocketFileIdentity {
-    /// Returns the identity of the socket file, or nil if there is no socket at the path.
-    static func identity(of path: String) -> FileStamp? {
-        FileStamp(path).flatMap { $0.isSocket ? $0 : nil }
-    }
+    /// Distinguishes the socket file from a later one at the same path. It is nil if there is no socket.
+    private var socketIdentity: FileStamp? { FileStamp(path).flatMap { $0.isSocket ? $0 : nil } }
 }

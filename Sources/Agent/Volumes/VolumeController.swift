@@ -137,13 +137,7 @@ actor VolumeController {
     func alone<Value: Sendable>(with name: String, _ body: @Sendable () async throws -> Value) async throws -> Value {
         let deadline = TaskClock.now + .seconds(Self.mountTimeoutSeconds)
         return try await volumeLocks.take(name) {
-            guard !self.isHeld(name) else {
-                throw Planning.Failure(
-                    .refused,
-                    "the volume \(name) is in use on this host",
-                    next: "trivet volume list"
-                )
-            }
+            guard !self.isHeld(name) else { throw Self.inUse(name) }
             let id = "agent"
             let isExclusive = try self.files.config().isExclusive(name)
             try await self.hold(name, id: id, isExclusive: isExclusive, until: deadline)
@@ -151,6 +145,10 @@ actor VolumeController {
             try await self.dropHold(name, id: id)
             return try result.get()
         }
+    }
+
+    private static func inUse(_ name: String) -> Planning.Failure {
+        Planning.Failure(.refused, "the volume \(name) is in use on this host", next: "trivet volume list")
     }
 
     private static func left(until deadline: TaskClock.Instant) throws -> Double {
@@ -225,13 +223,7 @@ extension VolumeController {
     func reserve(_ name: String) async throws {
         let deadline = TaskClock.now + .seconds(Self.mountTimeoutSeconds)
         try await volumeLocks.take(name) {
-            guard self.held.holds(of: name).allSatisfy({ $0 == HeldVolumes.copy }) else {
-                throw Planning.Failure(
-                    .refused,
-                    "the volume \(name) is in use on this host",
-                    next: "trivet volume list"
-                )
-            }
+            guard self.held.holds(of: name).allSatisfy({ $0 == HeldVolumes.copy }) else { throw Self.inUse(name) }
             let isExclusive = try self.files.config().isExclusive(name)
             try await self.hold(name, id: HeldVolumes.copy, isExclusive: isExclusive, until: deadline)
         }

@@ -79,7 +79,6 @@ struct VolumePlugin: Sendable {
         on router: Router<BasicRequestContext>,
         _ body: @escaping @Sendable (PluginRequest) async throws -> Reply
     ) {
-        let logger = logger
         router.post(path) { request, _ in
             let bytes = try await request.body.collect(upTo: 1 << 20)
             let question = try? JSONDecoder().decode(PluginRequest.self, from: Data(bytes.readableBytesView))
