@@ -51,8 +51,7 @@ struct JobRunner: Sendable {
         let beside = try await docker.tasks(filters: ["service": [model.id], "desired-state": ["running"]]).compactMap(
             \.node
         ).randomElement()
-        let volumes =
-            model.spec.taskTemplate?.containerSpec?.mounts?.filter { $0.kind == "volume" }.compactMap(\.source) ?? []
+        let volumes = model.mounts.filter { $0.kind == "volume" }.compactMap(\.source)
         let node = if let beside { beside } else { try await docker.node(using: volumes) }
         try await docker.create(
             service: Self.spec(of: job, run: id, like: try await docker.spec(service: model.id), on: node)

@@ -29,10 +29,7 @@ extension Docker.Client {
             var config: Docker.ImageConfig?
         }
         do {
-            let found: Found = try decode(
-                await call(.get, "/images/\(name)/json"),
-                operation: "GET /images/\(name)/json"
-            )
+            let found: Found = try await get("/images/\(name)/json")
             return found.config ?? Docker.ImageConfig()
         } catch let failure as Docker.Failure where failure.code == .notFound { return nil }
     }

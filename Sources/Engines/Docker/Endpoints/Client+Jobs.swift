@@ -11,9 +11,7 @@ extension Docker.Client {
 
     /// The node on which a service runs with one of these volumes.
     package func node(using volumes: [String]) async throws -> String? {
-        let users = try await services().filter {
-            $0.spec.taskTemplate?.containerSpec?.mounts?.contains { volumes.contains($0.source ?? "") } ?? false
-        }
+        let users = try await services().filter { $0.mounts.contains { volumes.contains($0.source ?? "") } }
         guard !users.isEmpty else { return nil }
         return try await tasks(filters: ["service": users.map(\.id), "desired-state": ["running"]]).compactMap(\.node)
             .min()

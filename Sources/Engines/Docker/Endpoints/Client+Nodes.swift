@@ -20,12 +20,8 @@ extension Docker.Client {
     }
 
     /// Reads a Swarm object, edits its spec and writes it back. It starts over if a concurrent update came first.
-    func change(
-        _ path: String,
-        query: [(String, String)] = [],
-        attempts: Int = 5,
-        _ edit: (inout JSONValue) -> Void
-    ) async throws {
+    func change(_ path: String, query: [(String, String)] = [], _ edit: (inout JSONValue) -> Void) async throws {
+        let attempts = 5
         for attempt in 1...attempts {
             let object: JSONValue = try await get(path)
             var spec = object["Spec"]

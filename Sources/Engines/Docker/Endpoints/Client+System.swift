@@ -2,9 +2,8 @@ extension Docker.Client {
     package func version() async throws -> Docker.Version { try await get("/version") }
 
     /// Streams Docker events until the connection closes or the calling task is cancelled.
-    package func events(filters: Docker.Filters = [:], since: String? = nil) async throws -> Docker.Events {
-        let query = try self.filters(filters) + (since.map { [("since", $0)] } ?? [])
-        return Docker.Events(body: try await stream("/events", query: query))
+    package func events(filters: Docker.Filters = [:]) async throws -> Docker.Events {
+        Docker.Events(body: try await stream("/events", query: self.filters(filters)))
     }
 
     /// Requests `/version` without an API version prefix, in order to negotiate the API version.

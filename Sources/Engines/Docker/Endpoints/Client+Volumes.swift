@@ -1,13 +1,8 @@
 extension Docker.Client {
-    /// Lists the volume names. As a side effect, Docker loads all volume drivers.
-    package func volumes() async throws -> [String] {
-        let list: Docker.VolumeList = try await get("/volumes")
-        return (list.volumes ?? []).map(\.name)
-    }
-
-    /// Lists the names of one driver's volumes.
-    package func volumes(ofDriver driver: String) async throws -> [String] {
-        let list: Docker.VolumeList = try await get("/volumes", query: filters(["driver": [driver]]))
+    /// Lists the names of all volumes, or of one driver's. As a side effect, Docker loads all volume drivers.
+    package func volumes(ofDriver driver: String? = nil) async throws -> [String] {
+        let wanted: Docker.Filters = driver.map { ["driver": [$0]] } ?? [:]
+        let list: Docker.VolumeList = try await get("/volumes", query: filters(wanted))
         return (list.volumes ?? []).map(\.name)
     }
 }
