@@ -4,17 +4,12 @@ import Planning
 
 /// Checks that this machine has the programs and privileges that the lab needs.
 package enum Tools {
-    private struct Program {
-        var name: String
-        var package: String
-    }
+    /// The names of programs, each with the Debian package that contains it.
+    private typealias Programs = KeyValuePairs<String, String>
 
-    private static let needed: [Program] = [
-        Program(name: "mmdebstrap", package: "mmdebstrap"),
-        Program(name: "systemd-nspawn", package: "systemd-container"), Program(name: "nft", package: "nftables"),
-        Program(name: "ip", package: "iproute2"),
-        Program(name: "ssh-keygen", package: "openssh-client"), Program(name: "nsenter", package: "util-linux"),
-        Program(name: "losetup", package: "mount"), Program(name: "ps", package: "procps"),
+    private static let needed: Programs = [
+        "mmdebstrap": "mmdebstrap", "systemd-nspawn": "systemd-container", "nft": "nftables", "ip": "iproute2",
+        "ssh-keygen": "openssh-client", "nsenter": "util-linux", "losetup": "mount", "ps": "procps",
     ]
 
     /// - Throws: ``Failure`` if the user is not root or a program is missing. It includes the command that fixes this.
@@ -31,26 +26,20 @@ package enum Tools {
 
     /// Checks for the programs that run the lab's certificate authority.
     static func checkAuthority() throws {
-        try check([
-            Program(name: "pebble", package: "pebble"), Program(name: "dnsmasq", package: "dnsmasq-base"),
-            Program(name: "openssl", package: "openssl"),
-        ])
+        try check(["pebble": "pebble", "dnsmasq": "dnsmasq-base", "openssl": "openssl"])
     }
 
     /// Checks for the processor type and programs that virtual machines need.
     static func checkVirtualMachines() throws {
         #if arch(x86_64)
-        try check([
-            Program(name: QEMUCommands.program, package: "qemu-system-x86"),
-            Program(name: "mke2fs", package: "e2fsprogs"),
-        ])
+        try check([QEMUCommands.program: "qemu-system-x86", "mke2fs": "e2fsprogs"])
         #else
         throw Failure(.invalid, "the lab's virtual machines need an x86 processor", next: "leave out --vm")
         #endif
     }
 
-    private static func check(_ programs: [Program]) throws {
-        let missing = programs.filter { find($0.name) == nil }.map(\.package)
+    private static func check(_ programs: Programs) throws {
+        let missing = programs.filter { find($0.key) == nil }.map { $0.value }
         guard missing.isEmpty else {
             throw Failure(
                 .failed,

@@ -3,12 +3,6 @@ import Planning
 
 /// Simulates unplugging a lab host's network cables by setting its interfaces on this machine down or up.
 package enum HostCables {
-    static func set(_ host: LabHost, _ sides: [Side], up: Bool) async throws {
-        for side in sides {
-            try await Shell.check(NetworkCommands.cable(host, side, up: up))
-        }
-    }
-
     /// Returns the networks from which the host is disconnected.
     static func cut(_ host: LabHost) async throws -> [Side] {
         var cut: [Side] = []

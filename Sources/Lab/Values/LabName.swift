@@ -19,14 +19,9 @@ package struct LabName: Sendable, Hashable, Codable, CustomStringConvertible {
         self.text = text
     }
 
-    package init(from decoder: any Decoder) throws {
-        try self.init(try decoder.singleValueContainer().decode(String.self))
-    }
+    package init(from decoder: any Decoder) throws { try self.init(String(from: decoder)) }
 
-    package func encode(to encoder: any Encoder) throws {
-        var container = encoder.singleValueContainer()
-        try container.encode(text)
-    }
+    package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
 
     /// A reserved name, because the directory of base systems is next to the labs' directories.
     private static let taken = "base"

@@ -57,7 +57,7 @@ package struct LabPower: Sendable {
             guard try await power(of: host).process(of: host) != nil else {
                 throw Failure(.invalid, "the host is off", host: host.name, next: "trivet lab start \(host.name)")
             }
-            try await HostCables.set(host, sides, up: up)
+            for side in sides { try await Shell.check(NetworkCommands.cable(host, side, up: up)) }
             if lab.network.isRented, sides.contains(.inside), !up {
                 try await Shell.check(
                     NetworkCommands.links(lab.network, lab.members.filter { $0 != host }.map { (host, $0) })
