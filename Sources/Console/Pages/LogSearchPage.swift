@@ -35,9 +35,7 @@ struct LogSearchPage: Page {
         for service in snapshot.status.services { names.formUnion([service.stack, service.name]) }
         names.remove("")
         let scopes: [HTML] = names.sorted().map { HTML.option($0, label: $0, chosen: name) }
-        let times: [HTML] = Self.periods.map {
-            HTML.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
-        }
+        let times = PageText.options(Self.periods, chosen: period)
         return """
             <h1>Logs</h1>
             <form class="act query" action="\(Self.path)">\

@@ -25,7 +25,7 @@ struct MetricsPage: Page {
         <form class="act query" action="\(Self.path)">\
         <input name="query" value="\(query)" aria-label="PromQL query" placeholder="node_load5 &gt; 4" \
         maxlength="\(MetricQuery.lengthLimit)" autocapitalize="off" autocorrect="off" spellcheck="false">\
-        <select name="since" aria-label="Period">\(Self.periods.map(option))</select>\
+        <select name="since" aria-label="Period">\(PageText.options(Self.periods, chosen: period))</select>\
         <button class="button main">Plot</button></form>
         \(content)
         """
@@ -38,11 +38,6 @@ struct MetricsPage: Page {
                 "<p>Enter a PromQL query to plot it. Each watch with a <code>metric</code> also gets a graph here.</p>"
         }
         return "<div class=\"graphs\">\(graphs.map(section))</div>"
-    }
-
-    private func option(_ value: String) -> HTML {
-        let selected: HTML = value == period ? " selected" : ""
-        return "<option value=\"\(value)\"\(selected)>\(PageText.age(Periods.seconds(value) ?? 0))</option>"
     }
 
     private func section(_ graph: MetricGraph) -> HTML {

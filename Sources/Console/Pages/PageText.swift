@@ -1,4 +1,5 @@
 import Escaping
+import Estate
 import FoundationEssentials
 import Planning
 import Systems
@@ -6,16 +7,20 @@ import Systems
 /// Formats durations, amounts and states for the console's pages.
 enum PageText {
     static func age(_ seconds: Int) -> String {
-        func some(_ count: Int, _ unit: String) -> String { "\(count) \(unit)\(count == 1 ? "" : "s")" }
-        return switch max(0, seconds) {
-        case ..<60: some(max(0, seconds), "second")
-        case ..<3600: some(seconds / 60, "minute")
-        case ..<172_800: some(seconds / 3600, "hour")
-        default: some(seconds / 86400, "day")
+        switch max(0, seconds) {
+        case ..<60: count(max(0, seconds), "second")
+        case ..<3600: count(seconds / 60, "minute")
+        case ..<172_800: count(seconds / 3600, "hour")
+        default: count(seconds / 86400, "day")
         }
     }
 
     static func ago(_ date: Date, _ now: Date) -> String { "\(age(Int(now.timeIntervalSince(date)))) ago" }
+
+    /// Renders the options of a menu of periods, such as `6h`.
+    static func options(_ periods: [String], chosen: String) -> [HTML] {
+        periods.map { HTML.option($0, label: age(Periods.seconds($0) ?? 0), chosen: chosen) }
+    }
 
     /// Renders a time in UTC. The browser's script converts it to the user's time zone.
     static func time(_ date: Date) -> HTML {

@@ -41,9 +41,7 @@ struct TrafficPage: Page {
         let routes: [String] = snapshot.status.allRouteNames.filter { RelayedPort.number(inRouteName: $0) == nil }
         guard !routes.isEmpty else { return list }
         let routeOptions: [HTML] = routes.map { HTML.option($0, label: $0, chosen: route) }
-        let periodOptions: [HTML] = MetricsPage.periods.map {
-            HTML.option($0, label: PageText.age(Periods.seconds($0) ?? 0), chosen: period)
-        }
+        let periodOptions = PageText.options(MetricsPage.periods, chosen: period)
         return """
             \(list)
             <h2>Traffic</h2><form class="act query" action="\(Self.path)">\
