@@ -36,7 +36,8 @@ package actor Journal {
         }
     }
 
-    /// Records an event that the agent observed. Errors such as a full disk are only logged.
+    /// Records an event that the agent observed, or an action that it performed at the request of `who`. Errors such as
+    /// a full disk are only logged.
     package func note(who: String = "agent", what: String, subject: String = "", detail: String = "") {
         Logger.agent.attempt("recording an event") {
             try record(JournalNote(who: who, what: what, subject: subject, detail: detail))

@@ -57,6 +57,7 @@ struct Peers: Sendable {
 
         /// The decoded response, or nil if the request failed.
         var value: Value? { try? answer.get() }
+        /// Why the request failed, or nil if it succeeded.
         var problem: String? { if case .failure(let failure) = answer { failure.description } else { nil } }
     }
 
