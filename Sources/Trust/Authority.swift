@@ -268,11 +268,7 @@ extension Authority {
     /// Derives a secret from the estate's seed with HMAC. The result is deterministic, survives a CA rotation, and does
     /// not reveal the seed.
     private func derived(_ purpose: String) -> Secret {
-        let code = HMAC<SHA256>.authenticationCode(
-            for: Array(purpose.utf8),
-            using: SymmetricKey(data: LegacySecrets.bytes(of: seed))
-        )
-        return Secret(Digest.hex(code))
+        Secret(KeyedHash.hex(of: purpose, key: LegacySecrets.bytes(of: seed)))
     }
 
     private func issue(_ request: CertificateRequest, to system: SystemName) throws -> Certificates.Issued {

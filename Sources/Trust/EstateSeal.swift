@@ -1,4 +1,3 @@
-import Crypto
 package import Estate
 import Planning
 
@@ -44,11 +43,7 @@ package struct EstateSeal: Sendable {
         let all = files.filter { $0.key != Self.name }.sorted { $0.key < $1.key }.map { path, text in
             "\(path.utf8.count) \(path) \(text.utf8.count) \(text)"
         }.joined()
-        return keys.map { key in
-            Digest.hex(
-                HMAC<SHA256>.authenticationCode(for: Array(all.utf8), using: SymmetricKey(data: Array(key.utf8)))
-            )
-        }.joined(separator: "\n")
+        return keys.map { KeyedHash.hex(of: all, key: Array($0.utf8)) }.joined(separator: "\n")
     }
 
     /// Whether the files include an `estate.seal` whose HMAC matches their content, which proves that they are

@@ -37,11 +37,7 @@ package struct LoginKey: Sendable {
     package func hasSigned(probePass cookie: String, for name: String) -> Bool {
         let words = cookie.split(separator: "=").last?.split(separator: ".") ?? []
         guard words.count == 2 else { return false }
-        let code = HMAC<SHA256>.authenticationCode(
-            for: Array("probe \(name) \(words[0])".utf8),
-            using: SymmetricKey(data: Array(key.reveal().utf8))
-        )
-        return Digest.hex(code) == words[1]
+        return KeyedHash.hex(of: "probe \(name) \(words[0])", key: Array(key.reveal().utf8)) == words[1]
     }
 }
 

@@ -1,4 +1,3 @@
-import Crypto
 package import Estate
 import Hosts
 import Planning
@@ -55,10 +54,6 @@ package struct RecoveryKey: Sendable {
     var sharedSealKey: Secret { derived("trivet estate files") }
 
     private func derived(_ purpose: String) -> Secret {
-        let code = HMAC<SHA256>.authenticationCode(
-            for: Array(purpose.utf8),
-            using: SymmetricKey(data: Array(line.reveal().utf8))
-        )
-        return Secret(Digest.hex(code))
+        Secret(KeyedHash.hex(of: purpose, key: Array(line.reveal().utf8)))
     }
 }
