@@ -14,7 +14,7 @@ import Timeouts
 
 /// Moves tasks back after a host has returned, and warns if a host's failure would leave too little memory.
 /// Only the Swarm's leader does this.
-struct BalancePart: AgentPart, Service {
+struct BalancePart: AgentPart, CancellableService {
     private static let checkInterval = Duration.seconds(5)
     /// How long rebalancing waits before it checks again, while the estate is changing or `trivet apply` is running.
     private static let busyPause = Duration.seconds(20)
@@ -28,8 +28,6 @@ struct BalancePart: AgentPart, Service {
     let warnings = ObservableValue<[String]>([])
 
     var services: [any Service] { context.peers.all.isEmpty ? [] : [self] }
-
-    private var agent: AgentClient { AgentClient(socket: context.paths.socket, http: context.http) }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(BalanceAPI.plan) { _ in
@@ -47,19 +45,17 @@ struct BalancePart: AgentPart, Service {
 
     func health() async -> SystemHealth? { warnings.value.isEmpty ? nil : SystemHealth(notes: warnings.value) }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            let time = Stopwatch()
-            var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
-            await context.leader.run("rebalancing") {
-                try await SharedTimer.wait(Self.checkInterval)
-                if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
-            } leading: {
-                await endAbandonedMoves()
-                try await pass(&schedule, time)
-            } following: {
-                warnings.put([])
-            }
+    func work() async {
+        let time = Stopwatch()
+        var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
+        await context.leader.run("rebalancing") {
+            try await SharedTimer.wait(Self.checkInterval)
+            if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
+        } leading: {
+            await endAbandonedMoves()
+            try await pass(&schedule, time)
+        } following: {
+            warnings.put([])
         }
     }
 
@@ -102,11 +98,11 @@ struct BalancePart: AgentPart, Service {
     }
 
     private func estateStatus() async throws -> EstateStatus {
-        try await agent.get(StatusAPI.estate.query("followed", true))
+        try await context.agent.get(StatusAPI.estate.query("followed", true))
     }
 
     private func balance(of status: EstateStatus) async throws -> Balance {
-        let running = try await agent.get(SwarmAPI.estateContainers).containers.filter { container in
+        let running = try await context.agent.get(SwarmAPI.estateContainers).containers.filter { container in
             container.state == .running && !container.service.isEmpty
         }
         let containers = Dictionary(grouping: running) { container in

@@ -4,14 +4,13 @@ import FoundationEssentials
 import Hosts
 import Logging
 import Planning
-import ServiceLifecycle
 import Synchronization
 import Systems
 import Timeouts
 
 /// Keeps the certificates identical on all hosts. One host obtains and renews them with Caddy or lego, and the other
 /// hosts copy them.
-struct CertificateController: Service {
+struct CertificateController: CancellableService {
     struct Memory {
         var selector = ACMEHostSelector()
     }
@@ -25,15 +24,13 @@ struct CertificateController: Service {
     let board: ObservableCertificates
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                if let files, let acme = wayIn.acme, acme.dns != nil {
-                    let runner = LegoRunner(acme: acme, files: files, board: board, logger: logger)
-                    group.addTask { await runner.run() }
-                }
-                group.addTask { await repeatPasses() }
+    func work() async {
+        await withDiscardingTaskGroup { group in
+            if let files, let acme = wayIn.acme, acme.dns != nil {
+                let runner = LegoRunner(acme: acme, files: files, board: board, logger: logger)
+                group.addTask { await runner.run() }
             }
+            group.addTask { await repeatPasses() }
         }
     }
 
@@ -105,13 +102,7 @@ struct CertificateController: Service {
     }
 
     private func copyFromPeers(into files: CertificateFiles, from orderer: String?, except silent: Set<String>) async {
-        let answering = Peers(
-            all: peers.all.filter { !silent.contains($0.address) },
-            http: peers.http,
-            deadline: peers.deadline
-        )
-        let answers =
-            await answering.ask(EdgeAPI.certificates)
+        let answers = await peers.without(silent).ask(EdgeAPI.certificates)
         var own = Dictionary(files.all().map { ($0.name, $0) }) { first, _ in first }
         lazy var authorities = CertificateAuthorities(
             files: [CertificateAuthorities.machine, wayIn.acme?.root].compactMap(\.self)

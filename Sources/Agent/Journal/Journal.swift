@@ -36,10 +36,11 @@ package actor Journal {
         }
     }
 
-    /// Records an event that the agent observed. Errors such as a full disk are only logged.
-    package func note(what: String, subject: String = "", detail: String = "") {
+    /// Records an event that the agent observed, or an action that it performed at the request of `who`. Errors such as
+    /// a full disk are only logged.
+    package func note(who: String = "agent", what: String, subject: String = "", detail: String = "") {
         Logger.agent.attempt("recording an event") {
-            try record(JournalNote(who: "agent", what: what, subject: subject, detail: detail))
+            try record(JournalNote(who: who, what: what, subject: subject, detail: detail))
         }
     }
 
@@ -93,7 +94,7 @@ package actor Journal {
         let database = try SQLite(path: path)
         try database.run(script: "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL")
         let verdict = try database.rows("PRAGMA quick_check(1)") { $0.text(0) }.first ?? ""
-        guard verdict == "ok" else { throw SQLite.Failure(damage: verdict) }
+        guard verdict == "ok" else { throw SQLite.Failure.damage(verdict) }
         try database.run(
             script: """
                 CREATE TABLE IF NOT EXISTS entry (

@@ -1,11 +1,9 @@
-import FoundationEssentials
 import Hosts
-import ServiceLifecycle
 import Systems
 
 /// Checks the age of the files, pages and tables that must change regularly. An unreadable source is reported as a
 /// failure.
-struct FreshnessController: Service {
+struct FreshnessController: CancellableService {
     struct Reading: Sendable, Equatable {
         var name: String
         var within: Int
@@ -18,22 +16,18 @@ struct FreshnessController: Service {
     let board: ObservableValue<[Reading]>
     let leader: LeaderTask
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await leader.run("checking freshness watches", startsAtOnce: true) {
-                try await SharedTimer.wait(.seconds(30))
-            } leading: {
-                board.put(await readings())
-            } following: {
-                board.put([])
-            }
+    func work() async {
+        await leader.run("checking freshness watches", startsAtOnce: true) {
+            try await SharedTimer.wait(.seconds(30))
+        } leading: {
+            board.put(await readings())
+        } following: {
+            board.put([])
         }
     }
 
     private func readings() async -> [Reading] {
-        guard let data = HostFile.read(MonitoringSystem.watches),
-            let watches = try? JSONDecoder().decode([FreshnessWatch].self, from: Data(data))
-        else { return [] }
+        guard let watches = HostFile.json([FreshnessWatch].self, at: MonitoringSystem.watches) else { return [] }
         return await withTaskGroup(of: Reading.self) { group in
             for watch in watches {
                 group.addTask {

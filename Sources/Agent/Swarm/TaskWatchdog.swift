@@ -4,13 +4,12 @@ import Estate
 import FoundationEssentials
 import Logging
 import Platform
-import ServiceLifecycle
 import Systems
 import Timeouts
 
 /// Restarts tasks that Swarm leaves pending, holds back needlessly, or does not replace after Docker stopped.
 /// ``StuckTasks``, ``HeldTasks`` and ``CompletedTask`` detect these cases.
-struct TaskWatchdog: Service {
+struct TaskWatchdog: CancellableService {
     let docker: Docker.Client
     let peers: Peers
     let tableController: RoutingTableController
@@ -20,30 +19,28 @@ struct TaskWatchdog: Service {
     let address: String
     let leader: LeaderTask
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var stuck = StuckTasks()
-            var held = HeldTasks()
-            var settled: Set<String> = []
-            let start = TaskClock.now
-            await leader.run("restarting stuck tasks") {
-                try await SharedTimer.wait(for: tableController.readingAvailable, .seconds(5))
-            } leading: {
-                guard let reading = await tableController.lastReading() else { return }
-                let unavailable = reading.snapshot.nodes.count { !$0.isReady || $0.spec?.availability != .active }
-                let now = TaskClock.now - start
-                for id in stuck.next(reading.waiting, unavailableNodes: unavailable, isLeader: true, now: now) {
-                    if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
-                }
-                await settle(reading, &settled)
-                for task in held.next(reading.held, isLeader: true, now: TaskClock.now - start) {
-                    await release(task, reading)
-                }
-            } following: {
-                guard await tableController.lastReading() != nil else { return }
-                _ = stuck.next([], isLeader: false, now: TaskClock.now - start)
-                _ = held.next([], isLeader: false, now: TaskClock.now - start)
+    func work() async {
+        var stuck = StuckTasks()
+        var held = HeldTasks()
+        var settled: Set<String> = []
+        let start = TaskClock.now
+        await leader.run("restarting stuck tasks") {
+            try await SharedTimer.wait(for: tableController.readingAvailable, .seconds(5))
+        } leading: {
+            guard let reading = await tableController.lastReading() else { return }
+            let unavailable = reading.snapshot.nodes.count { !$0.isReady || $0.spec?.availability != .active }
+            let now = TaskClock.now - start
+            for id in stuck.next(reading.waiting, unavailableNodes: unavailable, isLeader: true, now: now) {
+                if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
             }
+            await settle(reading, &settled)
+            for task in held.next(reading.held, isLeader: true, now: TaskClock.now - start) {
+                await release(task, reading)
+            }
+        } following: {
+            guard await tableController.lastReading() != nil else { return }
+            _ = stuck.next([], isLeader: false, now: TaskClock.now - start)
+            _ = held.next([], isLeader: false, now: TaskClock.now - start)
         }
     }
 
@@ -95,7 +92,7 @@ struct TaskWatchdog: Service {
 
     private func free(_ service: SwarmView.Service) async {
         let why = "Swarm's scheduler left one of its tasks pending without a host"
-        await start(service, "restarted", because: why) { try await docker.forceUpdate(service: service.id) }
+        await restart(service, because: why) { try await docker.forceUpdate(service: service.id) }
     }
 
     /// Restarts a service whose task Swarm holds back needlessly. It does nothing during an update, because that would
@@ -106,7 +103,7 @@ struct TaskWatchdog: Service {
             let all = try? await docker.tasks(filters: ["service": [task.service]]),
             HeldTasks.isForgotten(task.id, among: all.map(\.sibling))
         else { return }
-        await start(service, "restarted", because: "its new task was waiting for an old task that never ran") {
+        await restart(service, because: "its new task was waiting for an old task that never ran") {
             if state.update?.isRollback == true {
                 try await docker.forceRollBack(service: task.service, changing: Labels.rolledBack)
             } else {
@@ -115,17 +112,12 @@ struct TaskWatchdog: Service {
         }
     }
 
-    private func start(
-        _ service: SwarmView.Service,
-        _ what: String,
-        because why: String,
-        _ body: () async throws -> Void
-    ) async {
+    private func restart(_ service: SwarmView.Service, because why: String, _ body: () async throws -> Void) async {
         do {
             try await body()
-            await journal.note(what: what, subject: service.name, detail: why)
+            await journal.note(what: "restarted", subject: service.name, detail: why)
         } catch {
-            await journal.note(what: "could not be \(what)", subject: service.name, detail: "\(error)")
+            await journal.note(what: "could not be restarted", subject: service.name, detail: "\(error)")
         }
         await tableController.noteActivity()
     }

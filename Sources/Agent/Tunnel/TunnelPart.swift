@@ -38,17 +38,10 @@ struct TunnelPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let controller = controller
-        let peers = peers
         router.serve(TunnelAPI.host) { _ in await controller.status() }
         router.serve(TunnelAPI.estate) { _ in
             let others = await peers.ask(TunnelAPI.host)
-            let all = others.map { reply in
-                switch reply.answer {
-                case .success(let status): status
-                case .failure(let failure): TunnelStatus(host: reply.peer.name, problem: failure.description)
-                }
-            }
+            let all = others.map { $0.value ?? TunnelStatus(host: $0.peer.name, problem: $0.problem) }
             return (all + [await controller.status()]).sorted { $0.host < $1.host }
         }
     }
@@ -67,7 +60,7 @@ struct TunnelPart: AgentPart {
 }
 
 /// Starts and stops the Cloudflare Tunnel connector (cloudflared) according to Caddy's health.
-struct ConnectorController: Service {
+struct ConnectorController: CancellableService {
     private struct Ready: Decodable {
         var readyConnections: Int
         var connectorId: String?
@@ -83,12 +76,10 @@ struct ConnectorController: Service {
     /// access may depend on it.
     var othersServe: @Sendable () async -> Bool
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var gate = ConnectorGate()
-            while (try? await SharedTimer.wait()) != nil {
-                if isWanted() { await pass(&gate) }
-            }
+    func work() async {
+        var gate = ConnectorGate()
+        while (try? await SharedTimer.wait()) != nil {
+            if isWanted() { await pass(&gate) }
         }
     }
 
