@@ -64,37 +64,27 @@ package struct Certificates: Sendable {
     /// The password that database routers use to monitor the database members.
     package var watch: Secret
     /// The secret from which the update webhook token and the heartbeat URLs are derived.
-    package var console: Secret
+    package var console = Secret("")
     /// The secret from which the key that signs logins is derived. Until its first rotation, ``console`` is used.
     package var logins: Secret?
     /// The password of the backup repository.
-    package var backup: Secret
+    package var backup = Secret("")
     /// The private key that hosts use to log in to the backup server, in OpenSSH format.
-    package var backupLogin: Secret
+    package var backupLogin = Secret("")
     /// The Cloudflare Tunnel's secrets in base64, newest first.
-    package var tunnel: [Secret]
+    package var tunnel: [Secret] = []
 
     package init(
         identity: String,
         authority: String,
         hosts: [String: [SystemName: Issued]],
         uploads: SealedText,
-        watch: Secret,
-        console: Secret = Secret(""),
-        logins: Secret? = nil,
-        backup: Secret = Secret(""),
-        backupLogin: Secret = Secret(""),
-        tunnel: [Secret] = []
+        watch: Secret
     ) {
         self.identity = identity
         self.authority = authority
         self.hosts = hosts
         self.uploads = uploads
         self.watch = watch
-        self.console = console
-        self.logins = logins
-        self.backup = backup
-        self.backupLogin = backupLogin
-        self.tunnel = tunnel
     }
 }

@@ -81,11 +81,8 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         running: Int,
         desired: Int,
         update: Docker.UpdateState? = nil,
-        updateMessage: String? = nil,
-        updateEnd: Date? = nil,
         problem: String? = nil,
-        paused: Int? = nil,
-        hold: Hold? = nil
+        paused: Int? = nil
     ) {
         self.id = id
         self.stack = stack
@@ -94,11 +91,8 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         self.running = running
         self.desired = desired
         self.update = update
-        self.updateMessage = updateMessage
-        self.updateEnd = updateEnd
         self.problem = problem
         self.paused = paused
-        self.hold = hold
     }
 
     /// The full Swarm name, in the form `stack_service`.

@@ -211,15 +211,15 @@ extension Authority {
             authority: try trusted.map(Self.pem).joined(),
             hosts: Dictionary(issued) { first, _ in first },
             uploads: SealedText(secret: "secret of the registry", derived("trivet registry uploads")),
-            watch: derived("trivet database watch"),
-            console: derived("trivet console"),
-            logins: loginSecret,
-            backup: backup.password,
-            backupLogin: backup.login.privateText,
-            tunnel: (0...rotations).reversed().map { number in
-                Secret(Data(derived("trivet tunnel \(number)").reveal().utf8).base64EncodedString())
-            }
+            watch: derived("trivet database watch")
         )
+        certificates.console = derived("trivet console")
+        certificates.logins = loginSecret
+        certificates.backup = backup.password
+        certificates.backupLogin = backup.login.privateText
+        certificates.tunnel = (0...rotations).reversed().map { number in
+            Secret(Data(derived("trivet tunnel \(number)").reveal().utf8).base64EncodedString())
+        }
         certificates.ownAuthorities = try ownAuthorities(in: estate)
         return certificates
     }

@@ -1,13 +1,13 @@
 import Engines
 import FoundationEssentials
 import Planning
-import Platform
 import Synchronization
 import Systems
 import TestSupport
 import Testing
 
 @testable import Agent
+@testable import Platform
 
 @Suite(.recordedCommands) struct NodeDrainControllerTests {
     /// Docker on the host of node `a`.

@@ -231,15 +231,15 @@ struct VerdictTests {
     }
 
     static func ceph(monitors: Int = 3, thin: Int = 0) -> StorageStatus {
-        StorageStatus(
-            engine: "ceph",
-            monitors: .init(all: 3, working: monitors),
-            disks: .init(all: 3, working: 3),
-            server: "h1",
-            serverIsReady: true,
-            standbys: 2,
-            copies: .init(thin: thin, parts: 100)
-        )
+        var status = StorageStatus(engine: "ceph")
+        status.monitors = .init(all: 3, working: monitors)
+        status.disks = .init(all: 3, working: 3)
+        status.server = "h1"
+        status.serverIsReady = true
+        status.standbys = 2
+        status.copies.thin = thin
+        status.copies.parts = 100
+        return status
     }
 
     static func estate(

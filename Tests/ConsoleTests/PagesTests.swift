@@ -3,10 +3,10 @@ import Estate
 import Foundation
 import Planning
 import Platform
-import Systems
 import Testing
 
 @testable import Console
+@testable import Systems
 
 struct PagesTests {
     private static let now = Date(timeIntervalSince1970: 1_800_000_000)
@@ -14,16 +14,10 @@ struct PagesTests {
 
     /// All that can be foreign is hostile: names, images, words of engines.
     private static let snapshot: Snapshot = {
-        let hosts = [
-            HostStatus(
-                name: "kestrel",
-                address: "10.0.0.2",
-                answered: true,
-                problem: hostile,
-                memory: .init(used: 1 << 33, total: 1 << 34),
-                containersRunning: 2
-            ), .silent(name: "merlin", address: "10.0.0.3", problem: hostile),
-        ]
+        var kestrel = HostStatus(name: "kestrel", address: "10.0.0.2", answered: true, problem: hostile)
+        kestrel.memory = .init(used: 1 << 33, total: 1 << 34)
+        kestrel.containersRunning = 2
+        let hosts: [HostStatus] = [kestrel, .silent(name: "merlin", address: "10.0.0.3", problem: hostile)]
         let services = [
             ServiceStatus(
                 id: "1",

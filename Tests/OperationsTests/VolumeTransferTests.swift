@@ -258,7 +258,10 @@ private struct Place {
     var name: String { root.replacing("/tmp/", with: "") }
     var volume: String { "\(root)/\(name)" }
     var target: CopyTarget {
-        CopyTarget(place: volume, isNew: false, token: UUID().uuidString, held: "\(root)/held.json")
+        var target = CopyTarget(place: volume, isNew: false)
+        target.token = UUID().uuidString
+        target.held = "\(root)/held.json"
+        return target
     }
 
     init() async throws {

@@ -103,7 +103,9 @@ struct ForecastTests {
     }
 
     @Test func `Ceph's forecast names the day when it will stop accepting writes`() {
-        var storage = StorageStatus(engine: "ceph", space: .init(used: 500, total: 1000), fullAt: Self.now)
+        var storage = StorageStatus(engine: "ceph")
+        storage.space = .init(used: 500, total: 1000)
+        storage.fullAt = Self.now
         #expect(storage.limit == 920)
         let estate = EstateStatus(
             estate: "home",

@@ -27,12 +27,13 @@ struct HostDifferencesTests {
     }
 
     @Test func `status names the hosts that run another version than the operator`() throws {
-        let hosts = [
-            HostStatus(name: "a", address: "10.0.0.1", answered: true, agent: "0.1.0"),
-            HostStatus(name: "b", address: "10.0.0.2", answered: true, agent: "0.2.0"),
-            HostStatus(name: "c", address: "10.0.0.3", answered: true, agent: "0.1.0"),
+        var hosts = [
+            HostStatus(name: "a", address: "10.0.0.1", answered: true),
+            HostStatus(name: "b", address: "10.0.0.2", answered: true),
+            HostStatus(name: "c", address: "10.0.0.3", answered: true),
             HostStatus.silent(name: "d", address: "10.0.0.4", problem: "it is off"),
         ]
+        for (index, version) in ["0.1.0", "0.2.0", "0.1.0"].enumerated() { hosts[index].agent = version }
         let status = EstateStatus(estate: "tern", at: Date(), hosts: hosts, services: [], routes: [])
         let notes = status.versionNotes(operatorVersion: "0.2.0")
         #expect(notes.count == 1)

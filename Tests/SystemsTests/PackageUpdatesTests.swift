@@ -75,7 +75,9 @@ import Testing
             let now = Date(timeIntervalSince1970: 2e9)
             var updates = PackageUpdates([Self.security])
             updates.since = now - days * 86400
-            let host = HostStatus(name: "h1", address: "", answered: true, docker: "26", updates: updates, clock: now)
+            var host = HostStatus(name: "h1", address: "", answered: true, docker: "26")
+            host.updates = updates
+            host.clock = now
             return EstateStatus(estate: "x", at: now, hosts: [host], services: [], routes: [])
         }
         let late = "h1 has been waiting 15 days for 1 security update (runc)"

@@ -205,7 +205,9 @@ import Testing
         var server = PostgresServer(state: "running")
         (server.isPrimary, server.isStreaming) = (standbys != nil, standbys == nil && candidates == nil)
         server.synchronousStandbys = standbys ?? []
-        var report = HostPostgres(members: ["a", "b", "c"], server: server, hasQuorum: hasQuorum)
+        var report = HostPostgres(members: ["a", "b", "c"])
+        report.server = server
+        report.hasQuorum = hasQuorum
         report.candidates = candidates
         return report
     }

@@ -4,18 +4,18 @@ import Testing
 
 @Suite struct StorageStatusTests {
     static func well() -> StorageStatus {
-        StorageStatus(
-            engine: "ceph",
-            monitors: .init(all: 3, working: 3),
-            quorum: ["h1", "h2", "h3"],
-            disks: .init(all: 3, working: 3),
-            usedDisks: 3,
-            server: "h3",
-            serverIsReady: true,
-            standbys: 2,
-            copies: .init(objects: 1000, parts: 100),
-            space: .init(used: 10, total: 100)
-        )
+        var status = StorageStatus(engine: "ceph")
+        status.monitors = .init(all: 3, working: 3)
+        status.quorum = ["h1", "h2", "h3"]
+        status.disks = .init(all: 3, working: 3)
+        status.usedDisks = 3
+        status.server = "h3"
+        status.serverIsReady = true
+        status.standbys = 2
+        status.copies.objects = 1000
+        status.copies.parts = 100
+        status.space = .init(used: 10, total: 100)
+        return status
     }
 
     static func changed(_ edit: (inout StorageStatus) -> Void) -> StorageStatus {

@@ -1,8 +1,8 @@
 import Foundation
-import Systems
 import Testing
 
 @testable import Estate
+@testable import Systems
 
 @Suite struct VolumeNamesTests {
     @Test(arguments: ["site_pages", "a", "7.b-c", String(repeating: "x", count: 200)])

@@ -167,13 +167,11 @@ struct LocalMemberProbe: Sendable {
         func number(_ name: String) -> Int { status[name].flatMap { Int($0) } ?? 0 }
         let version = status["version"].map { String($0.prefix { $0 != "-" }) } ?? ""
         guard status["wsrep_on"] == "ON" else {
-            return HostDatabase.Live(
-                isPrimary: true,
-                position: .init("", 0),
-                seconds: number("Uptime"),
-                connections: number("Threads_connected"),
-                version: version
-            )
+            var live = HostDatabase.Live(isPrimary: true, position: .init("", 0))
+            live.seconds = number("Uptime")
+            live.connections = number("Threads_connected")
+            live.version = version
+            return live
         }
         var live = HostDatabase.Live(
             isPrimary: status["wsrep_cluster_status"] == "Primary",
@@ -182,13 +180,13 @@ struct LocalMemberProbe: Sendable {
             size: number("wsrep_cluster_size"),
             position: .init(status["wsrep_cluster_state_uuid"] ?? "", number("wsrep_last_committed")),
             queue: number("wsrep_local_recv_queue"),
-            keptFrom: number("wsrep_local_cached_downto"),
-            changedBytes: number("wsrep_replicated_bytes") + number("wsrep_received_bytes"),
-            seconds: number("Uptime"),
-            connections: number("Threads_connected"),
-            version: version,
-            isDesynced: status["wsrep_desync"] == "ON"
+            keptFrom: number("wsrep_local_cached_downto")
         )
+        live.changedBytes = number("wsrep_replicated_bytes") + number("wsrep_received_bytes")
+        live.seconds = number("Uptime")
+        live.connections = number("Threads_connected")
+        live.version = version
+        live.isDesynced = status["wsrep_desync"] == "ON"
         if status[MajorityExemption.variable] == MajorityExemption.value { live.isExemptFromMajority = true }
         return live
     }

@@ -161,9 +161,9 @@ struct EdgePart: AgentPart {
         var status = EdgeStatus(
             host: context.settings.host,
             certificates: certificates.sorted { $0.name < $1.name },
-            ordering: board.ordering,
             problem: state.problem
         )
+        status.ordering = board.ordering
         let failed = board.stalledOrders.merging(board.orderErrors) { $1 }
         status.failedOrders = failed.isEmpty ? nil : failed
         return status

@@ -34,23 +34,19 @@ struct StatusReader: Sendable {
         async let stopped = answer(within: Self.checkTimeout) { [units] in await units.problems() }
         async let health = health()
         async let disks = answer(within: Self.checkTimeout) { [space] in await space.status() }
-        var status = HostStatus(
-            name: settings.host,
-            address: settings.address,
-            answered: true,
-            release: facts.release,
-            kernel: facts.kernel,
-            uptime: facts.uptime,
-            load: facts.load,
-            memory: facts.memory,
-            disk: facts.disk,
-            files: await storage.files(),
-            database: await database.state(),
-            router: await writer.report,
-            updates: updates.value,
-            agent: version,
-            clock: TaskClock.date
-        )
+        var status = HostStatus(name: settings.host, address: settings.address, answered: true)
+        status.release = facts.release
+        status.kernel = facts.kernel
+        status.uptime = facts.uptime
+        status.load = facts.load
+        status.memory = facts.memory
+        status.disk = facts.disk
+        status.files = await storage.files()
+        status.database = await database.state()
+        status.router = await writer.report
+        status.updates = updates.value
+        status.agent = version
+        status.clock = TaskClock.date
         await DockerReader(docker: docker, settings: settings).write(to: &status, by: tableController)
         status.health = await health
         status.space = await disks

@@ -4,21 +4,20 @@ import Systems
 extension Ceph.Status {
     var storage: StorageStatus {
         let server = fileSystem?.ranks?.first
-        return StorageStatus(
-            engine: "ceph",
-            monitors: .init(all: monitors?.count ?? 0, working: quorum?.count ?? 0),
-            quorum: (quorum ?? []).sorted(),
-            disks: .init(all: osds?.count ?? 0, working: osds?.up ?? 0),
-            usedDisks: osds?.in ?? 0,
-            server: server?.name,
-            serverIsReady: server?.status == .active,
-            standbys: fileSystem?.standbys ?? 0,
-            copies: groups?.copies ?? .init(),
-            pace: groups?.pace,
-            space: groups?.space,
-            warnings: health.otherWarnings(monitor: quorum?.min()),
-            remarks: health.remarks
-        )
+        var status = StorageStatus(engine: "ceph")
+        status.monitors = .init(all: monitors?.count ?? 0, working: quorum?.count ?? 0)
+        status.quorum = (quorum ?? []).sorted()
+        status.disks = .init(all: osds?.count ?? 0, working: osds?.up ?? 0)
+        status.usedDisks = osds?.in ?? 0
+        status.server = server?.name
+        status.serverIsReady = server?.status == .active
+        status.standbys = fileSystem?.standbys ?? 0
+        status.copies = groups?.copies ?? .init()
+        status.pace = groups?.pace
+        status.space = groups?.space
+        status.warnings = health.otherWarnings(monitor: quorum?.min())
+        status.remarks = health.remarks
+        return status
     }
 }
 
@@ -28,17 +27,17 @@ extension Ceph.PlacementGroups {
             (states ?? []).filter { isMeant(Set($0.name.split(separator: "+"))) }.reduce(0) { $0 + $1.count }
         }
         let thin: Set<Substring> = ["degraded", "undersized", "inconsistent", "recovery_unfound", "backfill_unfound"]
-        return StorageStatus.Copies(
-            objects: objects ?? 0,
-            missing: degraded ?? 0,
-            missingShare: degradedShare ?? 0,
-            misplaced: misplaced ?? 0,
-            lost: unfound ?? 0,
-            blocked: count { !$0.contains("active") || $0.contains("stale") },
-            thin: count { !$0.contains("active") || $0.contains("stale") || !$0.isDisjoint(with: thin) },
-            parts: self.count ?? 0,
-            recovering: count { !$0.isDisjoint(with: ["recovering", "backfilling"]) }
-        )
+        var copies = StorageStatus.Copies()
+        copies.objects = objects ?? 0
+        copies.missing = degraded ?? 0
+        copies.missingShare = degradedShare ?? 0
+        copies.misplaced = misplaced ?? 0
+        copies.lost = unfound ?? 0
+        copies.blocked = count { !$0.contains("active") || $0.contains("stale") }
+        copies.thin = count { !$0.contains("active") || $0.contains("stale") || !$0.isDisjoint(with: thin) }
+        copies.parts = self.count ?? 0
+        copies.recovering = count { !$0.isDisjoint(with: ["recovering", "backfilling"]) }
+        return copies
     }
 
     var pace: StorageStatus.Pace? {

@@ -73,12 +73,12 @@ extension Docker.Service {
             running: running,
             desired: desired,
             update: state,
-            updateMessage: updateStatus?.message,
-            updateEnd: updateStatus?.completedAt.flatMap(DockerTime.parse),
             problem: isTroubled ? last?.problem : nil,
-            paused: spec.labels?[Labels.paused].flatMap { Int($0) },
-            hold: DataHold(self)?.next.map { ServiceStatus.Hold(reason: $0.title, command: $0.command) }
+            paused: spec.labels?[Labels.paused].flatMap { Int($0) }
         )
+        status.updateMessage = updateStatus?.message
+        status.updateEnd = updateStatus?.completedAt.flatMap(DockerTime.parse)
+        status.hold = DataHold(self)?.next.map { ServiceStatus.Hold(reason: $0.title, command: $0.command) }
         let hasVolume: Bool = written.contains { $0.kind == "volume" && $0.source != nil }
         status.keepsFiles = hasVolume || !hostPlaces.isEmpty ? true : nil
         return status

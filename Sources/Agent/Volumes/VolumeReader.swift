@@ -72,16 +72,14 @@ struct VolumeReader: Sendable {
     private func status(of name: String, _ reading: VolumeMeter.Reading?, _ config: VolumeConfig) -> VolumeStatus {
         let entry = config.volumes[name]
         let isCeph = config.engine == .ceph
-        return VolumeStatus(
-            name: name,
-            host: place(config),
-            size: reading?.measure.size,
-            growth: reading?.growth,
-            quota: isCeph ? reading?.measure.quota : entry?.quota,
-            enforced: isCeph,
-            exclusive: config.isExclusive(name),
-            snapshots: entry?.snapshots
-        )
+        var status = VolumeStatus(name: name, host: place(config))
+        status.size = reading?.measure.size
+        status.growth = reading?.growth
+        status.quota = isCeph ? reading?.measure.quota : entry?.quota
+        status.enforced = isCeph
+        status.exclusive = config.isExclusive(name)
+        status.snapshots = entry?.snapshots
+        return status
     }
 
     func estate() async -> EstateVolumes {

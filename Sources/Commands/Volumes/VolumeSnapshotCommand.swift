@@ -31,12 +31,9 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         }
         let client = try VolumeClient(estate.context())
         let volume = try await client.find(name, host: nil)
-        let request = VolumeRequest(
-            volume: name,
-            who: client.dialogue.operatorName,
-            snapshot: remove ?? snapshot,
-            isRemoval: remove != nil
-        )
+        var request = VolumeRequest(volume: name, who: client.dialogue.operatorName)
+        request.snapshot = remove ?? snapshot
+        request.isRemoval = remove != nil
         let reply = try await client.submit(VolumesAPI.snapshot, request, on: volume.host)
         let made = reply.snapshots?.first ?? ""
         Terminal.say(

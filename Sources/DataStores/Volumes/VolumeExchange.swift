@@ -104,12 +104,9 @@ struct VolumeExchange: DataExchange {
     /// Requests the rename from an agent. It retries for a minute, because the agent refuses while containers are
     /// exiting.
     private func rename() async throws {
-        let request = VolumeRequest(
-            volume: name,
-            who: access.operatorName,
-            other: replacement.other,
-            aside: replacement.aside
-        )
+        var request = VolumeRequest(volume: name, who: access.operatorName)
+        request.other = replacement.other
+        request.aside = replacement.aside
         var candidates = ArraySlice(host.map { [$0] } ?? access.hosts.reachable)
         var last = Failure(.unreachable, "no host can replace the volume \(name)", next: "trivet status")
         try await access.time.poll(within: .seconds(60), every: .seconds(1), telling: { access.say("waiting: \($0)") })

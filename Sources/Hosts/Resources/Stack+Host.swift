@@ -192,11 +192,11 @@ extension Docker.Service {
             image: spec.taskTemplate?.containerSpec?.image ?? "",
             replicas: spec.mode?.replicated.map { paused ?? $0.replicas ?? 1 },
             configuration: spec.labels?[Labels.configuration] ?? "",
-            update: updateStatus?.state,
             isPaused: paused != nil,
             ports: Stack.ports(endpoint?.ports ?? []),
             healthTimeout: spec.taskTemplate?.containerSpec?.health?.timeout
         )
+        observed.update = updateStatus?.state
         observed.hold = hold
         if missingHealthRetries != nil { observed.lacksHealthRetries = true }
         observed.mountedFiles = spec.labels?[Labels.mountedFiles]

@@ -49,7 +49,8 @@ extension VolumeClient {
         }
         let hosts = Set(found.compactMap(\.host))
         guard hosts.count < 2 else { throw EstateVolumes.ambiguity(name, Array(hosts)) }
-        let request = VolumeRequest(volume: name, who: dialogue.operatorName, removal: newest.seconds)
+        var request = VolumeRequest(volume: name, who: dialogue.operatorName)
+        request.removal = newest.seconds
         try await self.submit(VolumesAPI.restore, request, on: newest.host)
         say("\(name) is restored as it was on \(newest.removed.ISO8601Format())")
     }

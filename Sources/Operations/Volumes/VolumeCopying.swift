@@ -49,7 +49,9 @@ struct VolumeCopying: Workflow {
     }
 
     private func makeRequest(_ detail: String?) -> VolumeRequest {
-        VolumeRequest(volume: volume, who: dialogue.operatorName, detail: detail)
+        var request = VolumeRequest(volume: volume, who: dialogue.operatorName)
+        request.detail = detail
+        return request
     }
 
     /// Reserves the volume for this copy, and returns its path on the receiving host.

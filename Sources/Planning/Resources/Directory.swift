@@ -23,15 +23,8 @@ package struct Directory: ResourceValue {
     /// A note that the plan shows when it creates the directory.
     package var remark: String?
 
-    package init(
-        _ path: String,
-        mode: String = "0755",
-        owner: String = "root",
-        group: String = "root",
-        remark: String? = nil
-    ) {
+    package init(_ path: String, mode: String = "0755", owner: String = "root", group: String = "root") {
         self.path = path
-        self.remark = remark
         self.mode = mode
         self.owner = owner
         self.group = group

@@ -37,7 +37,7 @@ package struct File: ResourceValue {
     package var path: String
     package var content: SealedText
     package var mode: String
-    package var owner: String
+    package var owner = "root"
     package var group: String
     /// A command that must succeed before new content is written. If it fails, the previous file stays.
     package var check: Command?
@@ -46,14 +46,12 @@ package struct File: ResourceValue {
         _ path: String,
         _ content: SealedText,
         mode: String = "0644",
-        owner: String = "root",
         group: String = "root",
         check: Command? = nil
     ) {
         self.path = path
         self.content = content
         self.mode = mode
-        self.owner = owner
         self.group = group
         self.check = check
     }

@@ -56,7 +56,6 @@ extension Stack: ResourceValue {
                 image: String,
                 replicas: Int?,
                 configuration: String,
-                update: Docker.UpdateState? = nil,
                 isPaused: Bool = false,
                 ports: [String: Int]? = nil,
                 healthTimeout: Int? = nil
@@ -65,7 +64,6 @@ extension Stack: ResourceValue {
                 self.image = image
                 self.replicas = replicas
                 self.configuration = configuration
-                self.update = update
                 self.isPaused = isPaused
                 self.ports = ports
                 self.healthTimeout = healthTimeout

@@ -16,28 +16,11 @@ package enum HostReboot {
         /// The host's boot ID before the reboot.
         package var boot: String
         /// Whether the host was already drained, and must therefore stay drained afterwards.
-        package var staysDrained: Bool
+        package var staysDrained = false
         /// Whether the host upgrades its packages first, and reboots only if they require it.
-        package var upgrades: Bool
+        package var upgrades = false
         /// Whether the host's own agent drives the reboot, rather than an operator's command.
-        package var isAgentDriven: Bool
-
-        package init(boot: String, staysDrained: Bool = false, upgrades: Bool = false, isAgentDriven: Bool = false) {
-            self.boot = boot
-            self.staysDrained = staysDrained
-            self.upgrades = upgrades
-            self.isAgentDriven = isAgentDriven
-        }
-
-        package init(label: String) {
-            let words = label.split(separator: "+")
-            self.init(
-                boot: words.first.map(String.init) ?? "",
-                staysDrained: words.contains("drained"),
-                upgrades: words.contains("upgrade"),
-                isAgentDriven: words.contains("own")
-            )
-        }
+        package var isAgentDriven = false
 
         package var text: String {
             boot + (staysDrained ? "+drained" : "") + (upgrades ? "+upgrade" : "") + (isAgentDriven ? "+own" : "")
@@ -169,6 +152,18 @@ package enum HostReboot {
     }
 }
 
+extension HostReboot.Note {
+    package init(label: String) {
+        let words = label.split(separator: "+")
+        self.init(
+            boot: words.first.map(String.init) ?? "",
+            staysDrained: words.contains("drained"),
+            upgrades: words.contains("upgrade"),
+            isAgentDriven: words.contains("own")
+        )
+    }
+}
+
 /// The shell commands that carry out a reboot.
 extension HostReboot {
     /// Prints the host's boot ID.
@@ -193,22 +188,23 @@ extension HostReboot {
 package struct HostCephState: Sendable, Equatable {
     package var hasDisks: Bool
     /// Whether Ceph's `noout` flag is set for the host.
-    package var isHeld: Bool
+    package var isHeld = false
     /// The host's Ceph daemons that are still down.
-    package var missing: [String]
+    package var missing: [String] = []
     /// Descriptions of the recovery work that Ceph has not finished.
-    package var recovering: [String]
+    package var recovering: [String] = []
     /// Whether the host's Ceph daemons are up and Ceph's recovery is making progress. While that is true, the wait for
     /// recovery does not time out.
     package var isProgressing = false
 
-    package init(hasDisks: Bool, isHeld: Bool = false, missing: [String] = [], recovering: [String] = []) {
-        self.hasDisks = hasDisks
-        self.isHeld = isHeld
-        self.missing = missing
-        self.recovering = recovering
+    /// Builds the request that sets or clears `noout` for a host. The flag keeps Ceph from replicating the host's data
+    /// elsewhere while it is down.
+    package static func holding(_ host: String, _ isHeld: Bool) -> CephRequest {
+        CephRequest("osd \(isHeld ? "set" : "unset")-group", ["flags": .text("noout"), "who": .list([host])])
     }
+}
 
+extension HostCephState {
     package init(of host: String, in cluster: CephCluster) {
         let disks = cluster.osds.filter { $0.value.host == host }
         let down = disks.filter { !$0.value.isUp && $0.value.isIn }.keys.sorted().map { "osd.\($0)" }
@@ -223,11 +219,5 @@ package struct HostCephState: Sendable, Equatable {
                 + (files.map { $0.isActive } ?? true ? [] : ["a metadata server"])
         )
         isProgressing = missing.isEmpty && !recovering.isEmpty && cluster.isProgressing
-    }
-
-    /// Builds the request that sets or clears `noout` for a host. The flag keeps Ceph from replicating the host's data
-    /// elsewhere while it is down.
-    package static func holding(_ host: String, _ isHeld: Bool) -> CephRequest {
-        CephRequest("osd \(isHeld ? "set" : "unset")-group", ["flags": .text("noout"), "who": .list([host])])
     }
 }

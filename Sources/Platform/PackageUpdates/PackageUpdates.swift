@@ -32,17 +32,9 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     /// Whether the host is a member of the estate's PostgreSQL. Other hosts may have a server of the operator's own.
     package var runsPostgres: Bool?
 
-    package init(
-        _ packages: [Package] = [],
-        outdated: [String] = [],
-        problem: String? = nil,
-        since: Date? = nil,
-        listsAt: Date? = nil
-    ) {
+    package init(_ packages: [Package] = [], outdated: [String] = [], listsAt: Date? = nil) {
         self.packages = packages
         self.outdated = outdated
-        self.problem = problem
-        self.since = since
         self.listsAt = listsAt
     }
 

@@ -87,7 +87,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
     /// Seconds since boot.
     package var uptime: Int?
     /// Load averages of 1, 5 and 15 minutes.
-    package var load: [Double]
+    package var load: [Double] = []
     /// The used and total memory in bytes.
     package var memory: Amount?
     /// The used and total bytes of the root file system.
@@ -103,7 +103,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var containersRunning: Int?
     package var swarm: Swarm?
     /// The health report of each system on the host. A system without an entry is healthy.
-    package var health: [SystemName: SystemHealth]
+    package var health: [SystemName: SystemHealth] = [:]
     /// The state of the host's CephFS mount, or nil if volumes are local directories.
     package var files: CephMountStatus?
     /// The state of the host's database member, or nil if it has none.
@@ -129,43 +129,15 @@ package struct HostStatus: Sendable, Equatable, Codable {
         address: String,
         answered: Bool,
         problem: String? = nil,
-        release: String? = nil,
-        kernel: String? = nil,
-        uptime: Int? = nil,
-        load: [Double] = [],
-        memory: Amount? = nil,
-        disk: Amount? = nil,
         docker: String? = nil,
-        containersRunning: Int? = nil,
-        swarm: Swarm? = nil,
-        health: [SystemName: SystemHealth] = [:],
-        files: CephMountStatus? = nil,
-        database: HostDatabase? = nil,
-        router: RouterReport? = nil,
-        updates: PackageUpdates? = nil,
-        agent: String? = nil,
-        clock: Date? = nil
+        swarm: Swarm? = nil
     ) {
         self.name = name
         self.address = address
         self.answered = answered
         self.problem = problem
-        self.release = release
-        self.kernel = kernel
-        self.uptime = uptime
-        self.load = load
-        self.memory = memory
-        self.disk = disk
         self.docker = docker
-        self.containersRunning = containersRunning
         self.swarm = swarm
-        self.health = health
-        self.files = files
-        self.database = database
-        self.router = router
-        self.updates = updates
-        self.agent = agent
-        self.clock = clock
     }
 
     package static func silent(name: String, address: String, problem: String) -> HostStatus {

@@ -54,12 +54,12 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         /// The oldest transaction in Galera's cache. A joining member that needs older ones needs a full transfer.
         package var keptFrom: Int
         /// The replication bytes that the server has sent and received since it started.
-        package var changedBytes: Int
+        package var changedBytes = 0
         /// The server's uptime.
-        package var seconds: Int
-        package var connections: Int
-        package var version: String
-        package var isDesynced: Bool
+        package var seconds = 0
+        package var connections = 0
+        package var version = ""
+        package var isDesynced = false
         /// Whether the server tells the routers that its commits need no majority.
         package var isExemptFromMajority: Bool?
 
@@ -70,12 +70,7 @@ package struct HostDatabase: Sendable, Equatable, Codable {
             size: Int = 1,
             position: Position,
             queue: Int = 0,
-            keptFrom: Int = 0,
-            changedBytes: Int = 0,
-            seconds: Int = 0,
-            connections: Int = 0,
-            version: String = "",
-            isDesynced: Bool = false
+            keptFrom: Int = 0
         ) {
             self.isPrimary = isPrimary
             self.isReady = isReady
@@ -84,11 +79,6 @@ package struct HostDatabase: Sendable, Equatable, Codable {
             self.position = position
             self.queue = queue
             self.keptFrom = keptFrom
-            self.changedBytes = changedBytes
-            self.seconds = seconds
-            self.connections = connections
-            self.version = version
-            self.isDesynced = isDesynced
         }
 
         package var isSynced: Bool { isPrimary && isReady && state == 4 }
@@ -111,7 +101,7 @@ package struct HostDatabase: Sendable, Equatable, Codable {
 
     package var unit: Unit
     /// Whether the server was stopped by hand since the host booted.
-    package var isHeld: Bool
+    package var isHeld = false
     /// Whether the server was started to create a cluster rather than to join one.
     package var isBootstrapping: Bool { didSet { isFounding = isBootstrapping } }
     /// A copy of ``isBootstrapping`` under the key that older (format 1) agents read.
@@ -125,7 +115,7 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     package var view: View?
     package var live: Live?
     /// The configuration files that have changed since the server started, and so require a restart.
-    package var stale: [String]
+    package var stale: [String] = []
     package var forks: [Fork]
     /// The members that may have restarted the cluster since this one was last synced. Only agents report them.
     package var founders: [String]?
@@ -156,22 +146,16 @@ package struct HostDatabase: Sendable, Equatable, Codable {
 
     package init(
         unit: Unit,
-        isHeld: Bool = false,
         isBootstrapping: Bool = false,
         position: Position? = nil,
         unreadable: String? = nil,
         wasLast: Bool = false,
         view: View? = nil,
         live: Live? = nil,
-        stale: [String] = [],
         forks: [Fork] = [],
-        loose: [String] = [],
-        lastLogLines: String? = nil,
-        room: Int? = nil,
-        holdsUp: Bool? = nil
+        loose: [String] = []
     ) {
         self.unit = unit
-        self.isHeld = isHeld
         self.isBootstrapping = isBootstrapping
         isFounding = isBootstrapping
         self.position = position
@@ -179,12 +163,8 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         self.wasLast = wasLast
         self.view = view
         self.live = live
-        self.stale = stale
         self.forks = forks
         self.loose = loose
-        self.lastLogLines = lastLogLines
-        self.room = room
-        self.holdsUp = holdsUp
     }
 
     /// The free bytes below which a member leaves the cluster, because it would soon stall.

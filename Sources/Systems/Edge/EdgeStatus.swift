@@ -23,15 +23,9 @@ package struct EdgeStatus: Sendable, Equatable, Codable {
     /// The reason why a certificate's order has failed, by name. Only the ordering host reports any.
     package var failedOrders: [String: String]?
 
-    package init(
-        host: String,
-        certificates: [Certificate] = [],
-        ordering: String? = nil,
-        problem: String? = nil
-    ) {
+    package init(host: String, certificates: [Certificate] = [], problem: String? = nil) {
         self.host = host
         self.certificates = certificates
-        self.ordering = ordering
         self.problem = problem
     }
 }

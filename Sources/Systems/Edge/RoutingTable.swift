@@ -35,10 +35,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
     private var edgeRules: EdgeRules?
     private var revision: Int?
 
-    package init(routes: [Route] = [], rules: EdgeRules = EdgeRules()) {
-        self.routes = routes
-        self.rules = rules
-    }
+    package init(routes: [Route] = []) { self.routes = routes }
 
     package var rules: EdgeRules {
         get { edgeRules ?? EdgeRules() }

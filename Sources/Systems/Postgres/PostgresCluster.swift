@@ -26,12 +26,9 @@ package struct PostgresCluster: Sendable, Equatable, Codable {
 
     /// The members in the order of the estate file.
     package var members: [Member]
-    package var databases: [String: Database]
+    package var databases: [String: Database] = [:]
 
-    package init(members: [Member], databases: [String: Database] = [:]) {
-        self.members = members
-        self.databases = databases
-    }
+    package init(members: [Member]) { self.members = members }
 
     package init(_ spec: PostgresSpec, in estate: Estate) {
         members = estate.postgresMembers.map { Member(host: $0.name, address: $0.address) }

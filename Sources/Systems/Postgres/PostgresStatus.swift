@@ -12,11 +12,7 @@ package struct HostPostgres: Sendable, Equatable, Codable {
     package var candidates: [String]?
     package var figures: PostgresFigures?
 
-    package init(members: [String], server: PostgresServer? = nil, hasQuorum: Bool = false) {
-        self.members = members
-        self.server = server
-        self.hasQuorum = hasQuorum
-    }
+    package init(members: [String]) { self.members = members }
 }
 
 /// Measurements of one server, which the agent takes every minute.

@@ -55,32 +55,12 @@ package struct CloudServer: Sendable, Equatable, Codable {
     /// The number of volumes when Trivet last set the server up over SSH, or nil before the first setup.
     package var entered: Int?
 
-    package init(
-        id: String,
-        name: String,
-        host: String? = nil,
-        isOwn: Bool = true,
-        type: String,
-        location: String,
-        state: String,
-        address: String? = nil,
-        privateAddress: String? = nil,
-        volumes: [Volume] = [],
-        nonce: String = "",
-        entered: Int? = nil
-    ) {
+    package init(id: String, name: String, type: String, location: String, state: String) {
         self.id = id
         self.name = name
-        self.host = host
-        self.isOwn = isOwn
         self.type = type
         self.location = location
         self.state = state
-        self.address = address
-        self.privateAddress = privateAddress
-        self.volumes = volumes
-        self.nonce = nonce
-        self.entered = entered
     }
 }
 
@@ -152,8 +132,8 @@ package struct CloudCatalogue: Sendable {
         var price: Double
         package var isAvailable = true
         /// The date from which the provider no longer sells this type at this location, such as `2027-03-01`.
-        var retirement: String?
-        var isRetired = false
+        package var retirement: String?
+        package var isRetired = false
 
         package init(
             type: String,
@@ -162,10 +142,7 @@ package struct CloudCatalogue: Sendable {
             cores: Int,
             memory: Int,
             disk: Int,
-            price: Double,
-            isAvailable: Bool = true,
-            retirement: String? = nil,
-            isRetired: Bool = false
+            price: Double
         ) {
             self.type = type
             self.location = location
@@ -174,41 +151,24 @@ package struct CloudCatalogue: Sendable {
             self.memory = memory
             self.disk = disk
             self.price = price
-            self.isAvailable = isAvailable
-            self.retirement = retirement
-            self.isRetired = isRetired
         }
     }
 
     package var offers: [Offer]
     var currency: String
-    var gigabytePrice: Double = 0
-    var imageGigabytePrice: Double = 0
+    package var gigabytePrice: Double = 0
+    package var imageGigabytePrice: Double = 0
     /// The network zone of each location. A private network reaches only the locations of one zone.
-    var zones: [String: String] = [:]
-    var addressPrices: [String: Double] = [:]
+    package var zones: [String: String] = [:]
+    package var addressPrices: [String: Double] = [:]
     /// For each processor, the newest snapshot from which the estate's servers can be created.
-    var images: [Processor: PreparedImage]
+    package var images: [Processor: PreparedImage] = [:]
     /// The processors for which this installation of Trivet has a program.
     var supportedProcessors: [Processor]
 
-    package init(
-        offers: [Offer],
-        currency: String,
-        gigabytePrice: Double = 0,
-        imageGigabytePrice: Double = 0,
-        zones: [String: String] = [:],
-        addressPrices: [String: Double] = [:],
-        images: [Processor: PreparedImage] = [:],
-        supportedProcessors: [Processor]
-    ) {
+    package init(offers: [Offer], currency: String, supportedProcessors: [Processor]) {
         self.offers = offers
         self.currency = currency
-        self.gigabytePrice = gigabytePrice
-        self.imageGigabytePrice = imageGigabytePrice
-        self.zones = zones
-        self.addressPrices = addressPrices
-        self.images = images
         self.supportedProcessors = supportedProcessors
     }
 

@@ -17,12 +17,6 @@ package struct CephGoal: Sendable, Equatable {
         package var placementGroups: Int
         /// The pool's application tag. It is nil for CephFS pools, which Ceph tags itself.
         package var application: String?
-
-        package init(_ name: String, placementGroups: Int, application: String? = nil) {
-            self.name = name
-            self.placementGroups = placementGroups
-            self.application = application
-        }
     }
 
     /// An option in Ceph's configuration database.
@@ -43,11 +37,6 @@ package struct CephGoal: Sendable, Equatable {
         package var name: String
         /// The user's permissions by daemon type, such as `mon` or `osd`.
         package var capabilities: [String: String]
-
-        package init(_ name: String, _ capabilities: [String: String]) {
-            self.name = name
-            self.capabilities = capabilities
-        }
     }
 
     /// The disk usage ratios at which Ceph warns, stops moving data to a disk, and refuses writes.
@@ -63,13 +52,6 @@ package struct CephGoal: Sendable, Equatable {
         package var dataPool: String
         /// The file system's options, named as in `ceph fs set`.
         package var settings: [String: Int]
-
-        package init(_ name: String, metadataPool: String, dataPool: String, settings: [String: Int]) {
-            self.name = name
-            self.metadataPool = metadataPool
-            self.dataPool = dataPool
-            self.settings = settings
-        }
     }
 
     /// The cluster's identity, a UUID.

@@ -45,15 +45,9 @@ package struct CephRequest: Sendable, Equatable, Encodable {
 /// The Ceph monitors' response to a command.
 package struct CephResponse: Sendable, Equatable, Decodable {
     /// Zero on success, otherwise a negative error number.
-    package var status: Int
-    package var output: String
-    package var words: String
-
-    package init(status: Int = 0, output: String = "", words: String = "") {
-        self.status = status
-        self.output = output
-        self.words = words
-    }
+    package var status = 0
+    package var output = ""
+    package var words = ""
 
     package var succeeded: Bool { status == 0 }
 }

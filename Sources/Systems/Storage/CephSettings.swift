@@ -118,7 +118,7 @@ package enum CephSettings {
     static let muted = ["MGR_MODULE_ERROR": "no manager module is used, so none is loaded"]
 
     static let fileSystem = CephGoal.FileSystem(
-        CephNames.fileSystem,
+        name: CephNames.fileSystem,
         metadataPool: CephNames.metadataPool,
         dataPool: CephNames.dataPool,
         // The seconds until an unresponsive client's files are released, and until the client is blocklisted.
@@ -129,25 +129,29 @@ package enum CephSettings {
     static func pools(disks: Int) -> [CephGoal.Pool] {
         let data = max(32, min(2048, (disks * 64 / 3).powerOfTwo))
         return [
-            CephGoal.Pool(CephNames.metadataPool, placementGroups: max(16, min(64, data / 4))),
-            CephGoal.Pool(CephNames.dataPool, placementGroups: data),
-            CephGoal.Pool(CephNames.fencePool, placementGroups: 8, application: "trivet"),
+            CephGoal.Pool(name: CephNames.metadataPool, placementGroups: max(16, min(64, data / 4))),
+            CephGoal.Pool(name: CephNames.dataPool, placementGroups: data),
+            CephGoal.Pool(name: CephNames.fencePool, placementGroups: 8, application: "trivet"),
         ]
     }
 
     /// The Ceph users, each with the least privileges it needs. Fencing involves both monitors and metadata servers.
     static let users = [
         CephGoal.User(
-            CephNames.user,
-            ["mds": "allow rw", "mon": "allow r", "osd": "allow rw tag cephfs data=\(CephNames.fileSystem)"]
+            name: CephNames.user,
+            capabilities: [
+                "mds": "allow rw", "mon": "allow r", "osd": "allow rw tag cephfs data=\(CephNames.fileSystem)",
+            ]
         ),
         CephGoal.User(
-            CephNames.volumeAdmin,
-            ["mds": "allow rwps", "mon": "allow r", "osd": "allow rw tag cephfs data=\(CephNames.fileSystem)"]
+            name: CephNames.volumeAdmin,
+            capabilities: [
+                "mds": "allow rwps", "mon": "allow r", "osd": "allow rw tag cephfs data=\(CephNames.fileSystem)",
+            ]
         ),
         CephGoal.User(
-            CephNames.fenceUser,
-            [
+            name: CephNames.fenceUser,
+            capabilities: [
                 // Listing and evicting clients requires full access to the metadata server.
                 "mds": "allow *",
                 "mgr": "allow r",

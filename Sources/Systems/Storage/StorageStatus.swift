@@ -5,45 +5,25 @@ package struct StorageStatus: Sendable, Equatable, Codable {
     /// The state of replication. Ceph stores each replica of an object on a different host.
     package struct Copies: Sendable, Equatable, Codable {
         /// The number of objects, not counting replicas.
-        package var objects: Int
+        package var objects = 0
         /// The number of missing replicas.
-        package var missing: Int
+        package var missing = 0
         /// The fraction of all replicas that is missing, from 0 to 1.
-        package var missingShare: Double
+        package var missingShare: Double = 0
         /// The number of replicas that are being moved to other OSDs.
-        package var misplaced: Int
+        package var misplaced = 0
         /// The number of unfound objects, which have no available replica.
-        package var lost: Int
+        package var lost = 0
         /// The number of placement groups that cannot be read or written now.
-        package var blocked: Int
+        package var blocked = 0
         /// The number of placement groups that lack replicas, or are not known to have all of them.
-        package var thin: Int
+        package var thin = 0
         /// The total number of placement groups.
-        package var parts: Int
+        package var parts = 0
         /// The number of placement groups that are being recovered or backfilled.
-        package var recovering: Int
+        package var recovering = 0
 
-        package init(
-            objects: Int = 0,
-            missing: Int = 0,
-            missingShare: Double = 0,
-            misplaced: Int = 0,
-            lost: Int = 0,
-            blocked: Int = 0,
-            thin: Int = 0,
-            parts: Int = 0,
-            recovering: Int = 0
-        ) {
-            self.objects = objects
-            self.missing = missing
-            self.missingShare = missingShare
-            self.misplaced = misplaced
-            self.lost = lost
-            self.blocked = blocked
-            self.thin = thin
-            self.parts = parts
-            self.recovering = recovering
-        }
+        package init() {}
     }
 
     /// The recovery rate per second.
@@ -82,61 +62,31 @@ package struct StorageStatus: Sendable, Equatable, Codable {
     package var silence: String?
     /// How the status query failed. It is nil if Ceph responded, or if failing mounts confirm an outage.
     package var doubt: Doubt?
-    package var monitors: DaemonCount
+    package var monitors = DaemonCount(all: 0, working: 0)
     /// The hosts whose monitors form the quorum.
-    package var quorum: [String]
-    package var disks: DaemonCount
+    package var quorum: [String] = []
+    package var disks = DaemonCount(all: 0, working: 0)
     /// The number of OSDs on which Ceph may place data.
-    package var usedDisks: Int
+    package var usedDisks = 0
     /// The host of the active metadata server; nil when there is none.
     package var server: String?
-    package var serverIsReady: Bool
-    package var standbys: Int
-    package var copies: Copies
+    package var serverIsReady = false
+    package var standbys = 0
+    package var copies = Copies()
     package var pace: Pace?
     /// The used and total bytes of all Ceph disks together.
     package var space: Amount?
     /// When Ceph will be full at the current growth rate, or nil if that is far off or unknown.
     package var fullAt: Date?
     /// The Ceph health warnings that the other properties do not cover.
-    package var warnings: [String]
+    package var warnings: [String] = []
     /// Notes about recent problems that may be over by now, or nil if there are none.
     package var remarks: [String]?
 
-    package init(
-        engine: String,
-        silence: String? = nil,
-        doubt: Doubt? = nil,
-        monitors: DaemonCount = DaemonCount(all: 0, working: 0),
-        quorum: [String] = [],
-        disks: DaemonCount = DaemonCount(all: 0, working: 0),
-        usedDisks: Int = 0,
-        server: String? = nil,
-        serverIsReady: Bool = false,
-        standbys: Int = 0,
-        copies: Copies = Copies(),
-        pace: Pace? = nil,
-        space: Amount? = nil,
-        fullAt: Date? = nil,
-        warnings: [String] = [],
-        remarks: [String]? = nil
-    ) {
+    package init(engine: String, silence: String? = nil, doubt: Doubt? = nil) {
         self.engine = engine
         self.silence = silence
         self.doubt = doubt
-        self.monitors = monitors
-        self.quorum = quorum
-        self.disks = disks
-        self.usedDisks = usedDisks
-        self.server = server
-        self.serverIsReady = serverIsReady
-        self.standbys = standbys
-        self.copies = copies
-        self.pace = pace
-        self.space = space
-        self.fullAt = fullAt
-        self.warnings = warnings
-        self.remarks = remarks
     }
 
     package var isCeph: Bool { engine == "ceph" }

@@ -316,22 +316,18 @@ struct TunnelToken: Codable, Sendable {
     var tunnel: String
     var secret: String
 
-    init(account: String, tunnel: String, secret: String) {
-        self.account = account
-        self.tunnel = tunnel
-        self.secret = secret
+    var text: Secret {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        return Secret(Data(encoder.text(self).utf8).base64EncodedString())
     }
+}
 
+extension TunnelToken {
     init?(text: String) {
         guard let data = Data(base64Encoded: text), let token = try? JSONDecoder().decode(Self.self, from: data) else {
             return nil
         }
         self = token
-    }
-
-    var text: Secret {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return Secret(Data(encoder.text(self).utf8).base64EncodedString())
     }
 }

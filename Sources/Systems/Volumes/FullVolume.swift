@@ -8,16 +8,12 @@ package struct FullVolume: Sendable, Equatable, Codable {
     package var size: Int
     package var quota: Int
 
-    package init(name: String?, size: Int, quota: Int) {
-        self.name = name
-        self.size = size
-        self.quota = quota
-    }
-
     /// Returns nil unless the volume has used at least 95 % of its quota.
     package init?(_ name: String?, size: Int?, quota: Int?) {
         guard let size, let quota, quota > 0, Double(size) >= Self.share * Double(quota) else { return nil }
-        self.init(name: name, size: size, quota: quota)
+        self.name = name
+        self.size = size
+        self.quota = quota
     }
 
     private static let share = 0.95

@@ -5,12 +5,7 @@ package import FoundationEssentials
 package enum SnapshotRotation {
     package struct Work: Sendable, Equatable {
         package var make: String?
-        package var remove: [String]
-
-        package init(make: String? = nil, remove: [String] = []) {
-            self.make = make
-            self.remove = remove
-        }
+        package var remove: [String] = []
     }
 
     private static let prefix = "scheduled-"

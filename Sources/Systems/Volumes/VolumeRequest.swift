@@ -20,26 +20,10 @@ package struct VolumeRequest: Sendable, Equatable, Codable {
     /// A summary of the copy in a `filled` request, or nil if the copy did not finish.
     package var detail: String?
 
-    package init(
-        volume: String,
-        who: String,
-        quota: Int? = nil,
-        removal: Int? = nil,
-        snapshot: String? = nil,
-        isRemoval: Bool? = nil,
-        other: String? = nil,
-        aside: String? = nil,
-        detail: String? = nil
-    ) {
+    package init(volume: String, who: String, quota: Int? = nil) {
         self.volume = volume
         self.who = who
         self.quota = quota
-        self.removal = removal
-        self.snapshot = snapshot
-        self.isRemoval = isRemoval
-        self.other = other
-        self.aside = aside
-        self.detail = detail
     }
 }
 

@@ -28,35 +28,18 @@ package struct VolumeStatus: Sendable, Equatable, Codable {
     package var growth: Int?
     package var quota: Int?
     /// Whether the quota is enforced. A plain directory can grow until the disk is full.
-    package var enforced: Bool
-    package var exclusive: Bool
+    package var enforced = true
+    package var exclusive = true
     package var snapshots: SnapshotSchedule?
     /// A description of the volume's problem, if it has one.
     package var problem: String?
 
-    package init(
-        name: String,
-        host: String? = nil,
-        holders: [String] = [],
-        users: [User] = [],
-        size: Int? = nil,
-        growth: Int? = nil,
-        quota: Int? = nil,
-        enforced: Bool = true,
-        exclusive: Bool = true,
-        snapshots: SnapshotSchedule? = nil,
-        problem: String? = nil
-    ) {
+    package init(name: String, host: String? = nil, holders: [String] = [], users: [User] = [], problem: String? = nil)
+    {
         self.name = name
         self.host = host
         self.holders = holders
         self.users = users
-        self.size = size
-        self.growth = growth
-        self.quota = quota
-        self.enforced = enforced
-        self.exclusive = exclusive
-        self.snapshots = snapshots
         self.problem = problem
     }
 }
@@ -70,13 +53,10 @@ package struct RemovedVolume: Sendable, Equatable, Codable {
     /// When the volume will be deleted permanently.
     package var purged: Date
 
-    package init(name: String, host: String? = nil, removed: Date, purged: Date) {
-        self.name = name
-        self.host = host
-        self.removed = removed
-        self.purged = purged
-    }
+    package var seconds: Int { Int(removed.timeIntervalSince1970) }
+}
 
+extension RemovedVolume {
     package init(_ trash: TrashName, host: String?, keepDays: Int) {
         self.init(
             name: trash.name,
@@ -85,8 +65,6 @@ package struct RemovedVolume: Sendable, Equatable, Codable {
             purged: Date(timeIntervalSince1970: Double(trash.seconds + keepDays * 86400))
         )
     }
-
-    package var seconds: Int { Int(removed.timeIntervalSince1970) }
 }
 
 /// The volumes as reported by one host's agent.

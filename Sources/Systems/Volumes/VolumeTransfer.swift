@@ -132,7 +132,7 @@ package struct CopyTarget: Sendable, Equatable {
     /// lock. rsync's own `--timeout` is unsuitable, because it would abort the checksum of a large file.
     package static let leaseSeconds = 80
 
-    package var leaseSeconds: Int
+    package var leaseSeconds = CopyTarget.leaseSeconds
     /// The volume's directory.
     package var place: String
     /// Whether the volume is still empty. Only then does its root directory get the source's owner and mode.
@@ -142,22 +142,13 @@ package struct CopyTarget: Sendable, Equatable {
     /// Whether the volume had files before the copy, which a failure must leave as they are.
     package var hasFiles = true
     /// A unique ID for this pass, used in the name of its lease file.
-    package var token: String
+    package var token = ""
     /// The path of the file in which the agent records the held volumes.
-    package var held: String
+    package var held = HeldVolumes.path
 
-    package init(
-        place: String,
-        isNew: Bool,
-        token: String = "",
-        held: String = HeldVolumes.path,
-        leaseSeconds: Int = leaseSeconds
-    ) {
+    package init(place: String, isNew: Bool) {
         self.place = place
         self.isNew = isNew
-        self.token = token
-        self.held = held
-        self.leaseSeconds = leaseSeconds
     }
 
     private var name: String { Paths.name(of: place) }

@@ -69,9 +69,11 @@ package enum VolumesSystem: System {
     private static func mount(on host: Host, in design: Design) -> [Resource] {
         switch design.estate.storage.engine {
         case .directory:
-            let remark =
-                design.estate.hosts.count > 1 ? "volumes stay on their host: they do not follow a service" : nil
-            return [.directory(Directory(VolumeConfig.root, remark: remark))]
+            var root = Directory(VolumeConfig.root)
+            if design.estate.hosts.count > 1 {
+                root.remark = "volumes stay on their host: they do not follow a service"
+            }
+            return [.directory(root)]
         case .ceph:
             let facts = design.facts[host.name]
             let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address)

@@ -141,21 +141,22 @@ enum Simulated {
                 availability: .active
             )
         }
-        return (1...count).map { number in
-            HostStatus(
+        return (1...count).map { number -> HostStatus in
+            var status = HostStatus(
                 name: "h\(number)",
                 address: "10.0.0.\(number)",
                 answered: true,
                 docker: "26.1.5",
-                containersRunning: 50,
                 swarm: HostStatus.Swarm(
                     role: number <= 5 ? .manager : .worker,
                     leader: number == 1,
                     nodes: number <= 5 ? nodes : []
-                ),
-                agent: "0.1.0",
-                clock: Date()
+                )
             )
+            status.containersRunning = 50
+            status.agent = "0.1.0"
+            status.clock = Date()
+            return status
         }
     }
 }

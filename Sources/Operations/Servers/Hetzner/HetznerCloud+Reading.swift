@@ -29,18 +29,19 @@ extension HetznerCloud {
             }
             let addresses = pricing["primary_ips"].items.first { $0["type"] == "ipv4" }?["prices"].items ?? []
             let prepared = Self.newestImages(among: try await images)
-            return CloudCatalogue(
+            var catalogue = CloudCatalogue(
                 offers: offers,
                 currency: pricing["currency"].text ?? "",
-                gigabytePrice: pricing["volume"]["price_per_gb_month"].grossPrice,
-                imageGigabytePrice: pricing["image"]["price_per_gb_month"].grossPrice,
-                zones: zones,
-                addressPrices: addresses.reduce(into: [:]) { prices, address in
-                    prices[address["location"].text ?? ""] = address["price_monthly"].grossPrice
-                },
-                images: prepared,
                 supportedProcessors: HostPrograms.installed.processors
             )
+            catalogue.gigabytePrice = pricing["volume"]["price_per_gb_month"].grossPrice
+            catalogue.imageGigabytePrice = pricing["image"]["price_per_gb_month"].grossPrice
+            catalogue.zones = zones
+            catalogue.addressPrices = addresses.reduce(into: [:]) { prices, address in
+                prices[address["location"].text ?? ""] = address["price_monthly"].grossPrice
+            }
+            catalogue.images = prepared
+            return catalogue
         }
     }
 
@@ -73,18 +74,19 @@ extension HetznerCloud {
             let place = type["locations"].items.first { $0["name"] == price["location"] }
             let retirement = place?["deprecation"]["unavailable_after"].text.map { String($0.prefix(dateLength)) }
             let isRetired = retirement.map { $0 <= today } ?? false
-            return CloudCatalogue.Offer(
+            var offer = CloudCatalogue.Offer(
                 type: type["name"].text ?? "",
                 location: price["location"].text ?? "",
                 processor: processor,
                 cores: type["cores"].clampedInt,
                 memory: type["memory"].clampedInt,
                 disk: type["disk"].clampedInt,
-                price: price["price_monthly"].grossPrice,
-                isAvailable: place != nil && place?["available"] != false && !isRetired,
-                retirement: retirement,
-                isRetired: isRetired
+                price: price["price_monthly"].grossPrice
             )
+            offer.isAvailable = place != nil && place?["available"] != false && !isRetired
+            offer.retirement = retirement
+            offer.isRetired = isRetired
+            return offer
         }
     }
 
@@ -109,22 +111,23 @@ extension HetznerCloud {
 
     private func server(_ found: JSONValue, _ volumes: [JSONValue]) -> CloudServer {
         let labels = found["labels"]
-        return CloudServer(
+        var server = CloudServer(
             id: found.id,
             name: found["name"].text ?? "",
-            host: labels["host"].text,
-            isOwn: labels["trivet"].text == estate,
             type: found["server_type"]["name"].text ?? "",
             location: found["location"]["name"].text ?? "",
-            state: found["status"].text ?? "",
-            address: found["public_net"]["ipv4"]["ip"].text.flatMap { text in
-                AddressRange.address(text) == nil ? nil : text
-            },
-            privateAddress: found["private_net"].items.first?["ip"].text,
-            volumes: Self.volumes(volumes, attachedTo: found),
-            nonce: labels["nonce"].text ?? "",
-            entered: labels["entered"].text.flatMap { Int($0) }
+            state: found["status"].text ?? ""
         )
+        server.host = labels["host"].text
+        server.isOwn = labels["trivet"].text == estate
+        server.address = found["public_net"]["ipv4"]["ip"].text.flatMap { text in
+            AddressRange.address(text) == nil ? nil : text
+        }
+        server.privateAddress = found["private_net"].items.first?["ip"].text
+        server.volumes = Self.volumes(volumes, attachedTo: found)
+        server.nonce = labels["nonce"].text ?? ""
+        server.entered = labels["entered"].text.flatMap { Int($0) }
+        return server
     }
 
     private static func volumes(_ all: [JSONValue], attachedTo server: JSONValue) -> [CloudServer.Volume] {
