@@ -43,8 +43,7 @@ package struct Workspace: Sendable {
                 next: "run `trivet init` to create an estate, or select another with --estate FILE"
             )
         }
-        var isDirectory = false
-        if let status = FileStatus(absolute) { isDirectory = status.isDirectory }
+        let isDirectory = FileStatus(absolute)?.isDirectory == true
         directory = isDirectory ? absolute : HostFile.parent(of: absolute)
         file = isDirectory ? "trivet.yaml" : Paths.name(of: absolute)
         if let draft = (try? text()).flatMap(EstateReader.draft) { TimeoutFactor.raise(to: draft.timeoutFactor) }

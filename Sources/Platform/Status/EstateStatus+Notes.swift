@@ -1,3 +1,4 @@
+import Estate
 import FoundationEssentials
 import Systems
 
@@ -6,10 +7,8 @@ extension EstateStatus {
     package var notes: [String] {
         let updates = hosts.compactMap { $0.updates?.note(of: $0.name, now: at) }
         // Every host reports the notes that concern the whole estate.
-        var seen: Set<String> = []
         let reported: [String] = hosts.flatMap { $0.healthReports.flatMap(\.notes) }
-        let distinct: [String] = reported.filter { seen.insert($0).inserted }
-        let others = distinct + (storage?.remarks ?? [])
+        let others = reported.unique + (storage?.remarks ?? [])
         guard let storage, let fullness = storage.fullness, let day = storage.fullAt else { return others + updates }
         return others + updates + [
             "Ceph is \(Int(fullness * 100)) % full; at the current rate it will stop accepting writes on \(DayFormat.day(day))"

@@ -70,10 +70,7 @@ extension EstateStatus {
         func sight(_ view: EstateStatus) -> (Int, Int) {
             (Quorum(hosts: view.hosts).isLost ? 0 : 1, view.hosts.count(where: \.answered))
         }
-        return views.reduce(nil as EstateStatus?) { best, next in
-            guard let best else { return next }
-            return sight(next) > sight(best) ? next : best
-        }
+        return views.max { sight($0) < sight($1) }
     }
 }
 

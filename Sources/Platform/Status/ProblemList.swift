@@ -1,3 +1,5 @@
+import Estate
+
 /// Collects the problems of an estate, and orders them by severity.
 struct ProblemList {
     /// The kinds of problems, most serious first. Host failures rank above outages because they usually cause them.
@@ -14,9 +16,5 @@ struct ProblemList {
     }
 
     /// The problems without duplicates. Those of equal severity keep the order in which they were added.
-    var sorted: [String] {
-        let all: [String] = Severity.allCases.flatMap { messages[$0, default: []] }
-        var listed = Set<String>()
-        return all.filter { listed.insert($0).inserted }
-    }
+    var sorted: [String] { Severity.allCases.flatMap { messages[$0, default: []] }.unique }
 }

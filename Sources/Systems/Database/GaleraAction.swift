@@ -74,12 +74,7 @@ package enum DatabaseAction: ClusterAction, Equatable {
     case member(GaleraFormation.Action)
     case content(DatabaseContents.Action)
 
-    package var host: String? {
-        switch self {
-        case .member(let action): action.host
-        case .content: nil
-        }
-    }
+    package var host: String? { if case .member(let action) = self { action.host } else { nil } }
 
     package var change: Change {
         switch self {

@@ -147,16 +147,10 @@ extension RouterSystem {
                 guard let password = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }
                 return .secret(
                     name: password.name,
-                    Secret(String(quoted(password.value.reveal()).unicodeScalars.dropFirst().dropLast()))
+                    Secret(String(JSONEncoder().text(password.value.reveal()).unicodeScalars.dropFirst().dropLast()))
                 )
             }
         )
-    }
-
-    /// Returns the text as a JSON string literal.
-    private static func quoted(_ text: String) -> String {
-        // No error handling is needed, because encoding a string as JSON cannot fail.
-        JSONEncoder().text(text)
     }
 
     /// Returns the router's socket unit. It is not ordered after the unit that creates the service address, because

@@ -14,11 +14,5 @@ extension RouteKey {
 
 extension StackSpec {
     /// The distinct host names of the stack's routes, without wildcards.
-    package var exactHostNames: [String] {
-        var names: [String] = []
-        for route in routes where !route.key.isWildcard && !names.contains(route.hostName) {
-            names.append(route.hostName)
-        }
-        return names
-    }
+    package var exactHostNames: [String] { routes.filter { !$0.key.isWildcard }.map(\.hostName).unique }
 }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// The users of the web console and their passkey devices. This value is replicated to all hosts.
 package struct ConsoleUsers: Sendable, Equatable, Codable {
     package enum Role: String, Sendable, Codable {
@@ -57,9 +59,7 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
     /// Whether a word is a valid user, service or host name: letters, digits, `-`, `_` and `.`.
     package static func isPlain(_ word: String) -> Bool {
         (1...128).contains(word.utf8.count) && word.first != "-"
-            && word.utf8.allSatisfy { byte in
-                [48...57, 65...90, 97...122].contains { $0.contains(byte) } || "-_.".utf8.contains(byte)
-            }
+            && word.utf8.allSatisfy { $0.isAlphanumeric || "-_.".utf8.contains($0) }
     }
 
     /// Whether a word is a valid user name. Dots are not allowed, because invitation links use one as a separator.

@@ -3,15 +3,7 @@ import FoundationEssentials
 
 /// The members and databases that the estate file asks for. Every host has a copy, for its agent and its backup jobs.
 package struct PostgresCluster: Sendable, Equatable, Codable {
-    package struct Member: Sendable, Equatable, Codable {
-        package var host: String
-        package var address: String
-
-        package init(host: String, address: String) {
-            self.host = host
-            self.address = address
-        }
-    }
+    package typealias Member = DatabaseCluster.Member
 
     /// Everything about a database that is not in its dump.
     package struct Database: Sendable, Equatable, Codable {

@@ -29,20 +29,13 @@ extension RollOut {
 
     /// The error for when the operator stops waiting for the roll-out.
     package var left: Failure {
-        switch subject {
-        case .stack(let name):
-            Failure(
-                .interrupted,
-                "you stopped watching \(title); Swarm continues the roll-out",
-                next: "run `trivet ps \(name)` to see the progress"
-            )
-        case .service(let name, _):
-            Failure(
-                .interrupted,
-                "you stopped watching \(name); \(rest)",
-                next: "run `trivet ps \(name)` to see the progress"
-            )
-        }
+        let (name, sequel) =
+            switch subject {
+            case .stack(let stack): (stack, "Swarm continues the roll-out")
+            case .service(let service, _): (service, rest)
+            }
+        let next = "run `trivet ps \(name)` to see the progress"
+        return Failure(.interrupted, "you stopped watching \(title); \(sequel)", next: next)
     }
 
     /// Returns the error for a service that failed to start. `words` holds the reason and the task's output.

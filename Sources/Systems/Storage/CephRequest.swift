@@ -73,13 +73,11 @@ package enum CephMonitorClient {
     package static func command(_ requests: [CephRequest], as user: String = CephNames.admin, timeoutSeconds: Int = 5)
         -> Command
     {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let batch = RequestBatch(user: user, timeoutSeconds: timeoutSeconds * TimeoutFactor.current, requests: requests)
         return Command(
             "python3",
             ["-c", program],
-            input: encoder.text(batch),
+            input: StatusCoding.encoder().text(batch),
             timeout: Double(timeoutSeconds) + 60
         )
     }

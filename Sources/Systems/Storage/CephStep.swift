@@ -60,9 +60,7 @@ struct CephExecutor: Sendable {
         let read = looks.mapValues(\.host)
         var cluster = speaker.flatMap { looks[$0]?.answers }.flatMap { CephCluster($0) }
         for name in monitorHosts.dropFirst() where cluster == nil && !(read[name]?.monitors.isEmpty ?? true) {
-            cluster = await Self.ask(CephCluster.questions, name, of: hosts, timeoutSeconds: 5).flatMap {
-                CephCluster($0)
-            }
+            cluster = await hosts.askCeph(CephCluster.questions, on: [name]).flatMap { CephCluster($0) }
         }
         var seen = ObservedCephState(hosts: read, cluster: cluster)
         let leaving = CephPlanner(goal: goal).leaving(seen)
@@ -78,36 +76,13 @@ extension CephExecutor {
     /// The reachable monitor hosts, in the order of the estate file. Only they can send admin commands.
     private var monitorHosts: [String] { hosts.reachable.filter { goal.member($0)?.isMonitor ?? false } }
 
-    fileprivate static func ask(
-        _ requests: [CephRequest],
-        _ host: String,
-        of hosts: any HostAccess,
-        timeoutSeconds: Int
-    ) async
-        -> [CephResponse]?
-    {
-        (try? await hosts.run(CephMonitorClient.command(requests, timeoutSeconds: timeoutSeconds), on: host)).flatMap(
-            CephMonitorClient.answers
-        )
-    }
-
     func cluster() async -> CephCluster? {
-        for host in monitorHosts {
-            if let answers = await Self.ask(CephCluster.questions, host, of: hosts, timeoutSeconds: 5) {
-                return CephCluster(answers)
-            }
-        }
-        return nil
+        await hosts.askCeph(CephCluster.questions, on: monitorHosts).flatMap { CephCluster($0) }
     }
 
     /// Returns the usage of the OSDs, or nil if no Ceph manager responds.
     func usage(of osds: [Int]) async -> CephUsage? {
-        for host in monitorHosts {
-            if let answers = await Self.ask(CephUsage.questions(of: osds), host, of: hosts, timeoutSeconds: 5) {
-                return CephUsage(answers, of: osds)
-            }
-        }
-        return nil
+        await hosts.askCeph(CephUsage.questions(of: osds), on: monitorHosts).flatMap { CephUsage($0, of: osds) }
     }
 
     /// Sends commands to the Ceph monitors.
@@ -115,7 +90,7 @@ extension CephExecutor {
     /// - Throws: a ``Failure`` with Ceph's message if it rejects a command.
     @discardableResult
     func submit(_ requests: [CephRequest]) async throws -> [CephResponse] {
-        try await Self.submit(requests, through: hosts, monitorHosts)
+        try await hosts.submitToCeph(requests, on: monitorHosts)
     }
 
     /// Waits until the named monitors are in the quorum, and throws after 60 s.
@@ -136,36 +111,37 @@ extension CephExecutor {
 package enum CephMonitors {
     /// Returns the cluster's state, or nil if there is no quorum or no Ceph cluster.
     package static func cluster(through hosts: any HostAccess) async -> CephCluster? {
-        for host in hosts.reachable {
-            if let answers = await CephExecutor.ask(CephCluster.questions, host, of: hosts, timeoutSeconds: 5) {
-                return CephCluster(answers)
-            }
+        await hosts.askCeph(CephCluster.questions, on: hosts.reachable).flatMap { CephCluster($0) }
+    }
+
+    package static func submit(_ requests: [CephRequest], through hosts: any HostAccess) async throws {
+        _ = try await hosts.submitToCeph(requests, on: hosts.reachable)
+    }
+}
+
+extension HostAccess {
+    /// Returns the answers from the first of the hosts that can reach the monitors.
+    fileprivate func askCeph(_ requests: [CephRequest], on names: [String], seconds: Int = 5) async -> [CephResponse]? {
+        let command = CephMonitorClient.command(requests, timeoutSeconds: seconds)
+        for name in names {
+            guard let result = try? await run(command, on: name) else { continue }
+            if let answers = CephMonitorClient.answers(result) { return answers }
         }
         return nil
     }
 
-    package static func submit(_ requests: [CephRequest], through hosts: any HostAccess) async throws {
-        _ = try await CephExecutor.submit(requests, through: hosts, hosts.reachable)
-    }
-}
-
-extension CephExecutor {
-    fileprivate static func submit(_ requests: [CephRequest], through hosts: any HostAccess, _ monitorHosts: [String])
-        async throws
-        -> [CephResponse]
-    {
-        for host in monitorHosts {
-            guard let answers = await ask(requests, host, of: hosts, timeoutSeconds: 10) else { continue }
-            for (request, answer) in zip(requests, answers) where !answer.succeeded {
-                throw Failure(
-                    .refused,
-                    "Ceph refuses `\(request.prefix)`",
-                    words: answer.words,
-                    next: "see `trivet storage`, then run the same command again"
-                )
-            }
-            return answers
+    fileprivate func submitToCeph(_ requests: [CephRequest], on names: [String]) async throws -> [CephResponse] {
+        guard let answers = await askCeph(requests, on: names, seconds: 10) else {
+            throw Failure(.unreachable, "no Ceph monitor responds", next: "see `trivet storage`")
         }
-        throw Failure(.unreachable, "no Ceph monitor responds", next: "see `trivet storage`")
+        for (request, answer) in zip(requests, answers) where !answer.succeeded {
+            throw Failure(
+                .refused,
+                "Ceph refuses `\(request.prefix)`",
+                words: answer.words,
+                next: "see `trivet storage`, then run the same command again"
+            )
+        }
+        return answers
     }
 }

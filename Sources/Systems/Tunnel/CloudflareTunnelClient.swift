@@ -316,11 +316,7 @@ struct TunnelToken: Codable, Sendable {
     var tunnel: String
     var secret: String
 
-    var text: Secret {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return Secret(Data(encoder.text(self).utf8).base64EncodedString())
-    }
+    var text: Secret { Secret(Data(StatusCoding.encoder().text(self).utf8).base64EncodedString()) }
 }
 
 extension TunnelToken {

@@ -20,10 +20,5 @@ package struct VolumeHolder: Sendable, Equatable, Codable {
         self = holder
     }
 
-    package var text: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        // No error handling is needed, because encoding two strings and a number cannot fail.
-        return encoder.text(self)
-    }
+    package var text: String { StatusCoding.encoder().text(self) }
 }

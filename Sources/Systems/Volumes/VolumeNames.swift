@@ -1,15 +1,11 @@
+import Escaping
+
 /// Validates volume names by Docker's rules.
 package enum VolumeName {
     /// Accepts a letter or digit followed by letters, digits, `_`, `.` and `-`, which rules out path traversal.
     package static func isValid(_ name: String) -> Bool {
-        func isPlain(_ byte: UInt8) -> Bool {
-            switch byte {
-            case 0x30...0x39, 0x41...0x5a, 0x61...0x7a: true
-            default: false
-            }
-        }
-        guard let first = name.utf8.first, isPlain(first), name.utf8.count <= 200 else { return false }
-        return name.utf8.allSatisfy { isPlain($0) || "_.-".utf8.contains($0) }
+        guard let first = name.utf8.first, first.isAlphanumeric, name.utf8.count <= 200 else { return false }
+        return name.utf8.allSatisfy { $0.isAlphanumeric || "_.-".utf8.contains($0) }
     }
 }
 

@@ -1,3 +1,5 @@
+import Escaping
+
 /// A file, a link or a directory in a tar archive, as GNU tar writes and reads it.
 package struct ArchiveEntry: Sendable, Equatable {
     package enum Content: Sendable, Equatable {
@@ -86,7 +88,6 @@ package struct ArchiveEntry: Sendable, Equatable {
     }
 
     private static func octal(_ number: Int, _ width: Int) -> [UInt8] {
-        let digits = Array(String(number, radix: 8).utf8)
-        return [UInt8](repeating: 48, count: max(0, width - digits.count)) + digits
+        Array(Digits.padded(number, to: width, radix: 8).utf8)
     }
 }
