@@ -3,15 +3,7 @@ import FoundationEssentials
 
 /// The members and databases that the estate file asks for. Every host has a copy, for its agent and its backup jobs.
 package struct PostgresCluster: Sendable, Equatable, Codable {
-    package struct Member: Sendable, Equatable, Codable {
-        package var host: String
-        package var address: String
-
-        package init(host: String, address: String) {
-            self.host = host
-            self.address = address
-        }
-    }
+    package typealias Member = DatabaseCluster.Member
 
     /// Everything about a database that is not in its dump.
     package struct Database: Sendable, Equatable, Codable {
@@ -26,12 +18,9 @@ package struct PostgresCluster: Sendable, Equatable, Codable {
 
     /// The members in the order of the estate file.
     package var members: [Member]
-    package var databases: [String: Database]
+    package var databases: [String: Database] = [:]
 
-    package init(members: [Member], databases: [String: Database] = [:]) {
-        self.members = members
-        self.databases = databases
-    }
+    package init(members: [Member]) { self.members = members }
 
     package init(_ spec: PostgresSpec, in estate: Estate) {
         members = estate.postgresMembers.map { Member(host: $0.name, address: $0.address) }
