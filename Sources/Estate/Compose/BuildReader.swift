@@ -180,7 +180,7 @@ struct BuildReader {
             }
             let source = mapping.map { $0.require("source", "name a secret of this file") } ?? item
             guard let name = source?.text("the name of a secret") else { continue }
-            let id = mapping?["target"]?.text("an ID", where: Names.isCompose, { "`\($0)` is not a valid ID" }) ?? name
+            let id = mapping?["target"]?.text("an ID", as: "a valid ID", where: Names.isCompose) ?? name
             let path = "\(StackConversion.AttachmentKind.secret.folder)/\(name)"
             if let attachment = stack.attachments.first(where: { $0.path == path }) {
                 contents[id] = attachment.content

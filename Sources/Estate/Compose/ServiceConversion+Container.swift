@@ -23,7 +23,7 @@ extension ServiceConversion {
     private func plainWords(_ cursor: Cursor?, _ example: String) -> [String] {
         func isPlain(_ word: String) -> Bool { word.utf8.allSatisfy { $0 > 32 && $0 < 127 } }
         let words: [String] = oneOrMore(cursor).compactMap { item -> String? in
-            item.text(example, where: isPlain, { "`\($0)` is not a plain word" })
+            item.text(example, as: "a plain word", where: isPlain)
         }
         return words.filter { !$0.isEmpty }.unique
     }

@@ -96,7 +96,7 @@ extension ServiceConversion {
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
             let type = mapping.require("type", "add `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
             let target = mapping.require("target", "add `target: /data`")?
-                .text("an absolute path", where: { Paths.isAbsolute($0) }, { "`\($0)` is not absolute" })
+                .text("an absolute path", as: "absolute", where: { Paths.isAbsolute($0) })
         else { return nil }
         if type == "tmpfs" {
             let options = mapping["tmpfs"]?.mapping("`{ size: 64M }`", known: ["size", "mode"])

@@ -41,28 +41,27 @@ extension Cursor {
         switch shape {
         case .text: return text("a string").map(YAMLValue.text)
         case .integer:
-            return text("a whole number", where: { Int($0) != nil }, { "`\($0)` is not a whole number" })
-                .flatMap { Int($0) }.map { .number(String($0)) }
+            return parsed("a whole number", as: "a whole number", by: { Int($0) }).map { .number(String($0)) }
         case .count:
             return text(
                 "a whole number of 0 or more",
-                where: { Int($0).map { $0 >= 0 } == true },
-                { "`\($0)` is not a whole number of 0 or more" }
+                as: "a whole number of 0 or more",
+                where: { Int($0).map { $0 >= 0 } == true }
             )
             .flatMap { Int($0) }.map { .number(String($0)) }
         case .number:
-            return text("a number", where: { Self.isNumber($0) }, { "`\($0)` is not a number" }).map(YAMLValue.number)
+            return text("a number", as: "a number", where: { Self.isNumber($0) }).map(YAMLValue.number)
         case .numberText: return value(.number)?.text.map(YAMLValue.text)
         case .flag: return flag().map(YAMLValue.flag)
         case .duration:
             return text(
                 "a duration such as `10s` or `1m30s`",
-                where: { Durations.seconds($0) != nil },
-                { "`\($0)` is not a duration" }
+                as: "a duration",
+                where: { Durations.seconds($0) != nil }
             )
             .map(YAMLValue.text)
         case .size:
-            return text("a size such as `64M`", where: { ByteCount.parse($0) != nil }, { "`\($0)` is not a size" }).map(
+            return text("a size such as `64M`", as: "a size", where: { ByteCount.parse($0) != nil }).map(
                 YAMLValue.text
             )
         case .oneOf(let choices): return choice(choices).map(YAMLValue.text)
@@ -100,7 +99,7 @@ extension Cursor {
 
     func choice(_ choices: [String]) -> String? {
         let all = choices.map { "`\($0)`" }.joined(separator: ", ")
-        return text("one of \(all)", where: { choices.contains($0) }, { "`\($0)` is not a valid value" })
+        return text("one of \(all)", as: "a valid value", where: { choices.contains($0) })
     }
 
     /// Parses a keyword that Docker accepts in any letter case, and returns it in lower case.

@@ -44,12 +44,12 @@ enum BackupReader {
     }
 
     private static func target(_ cursor: Cursor) -> BackupTarget? {
-        cursor.text(
+        cursor.parsed(
             "a restic repository location, such as `sftp:box@backup.example:/trivet`, `rest:https://…`, `s3:https://…`"
                 + " or `/mnt/nas/trivet`",
-            where: { BackupTarget($0) != nil },
-            { "`\($0)` is not a valid backup location" }
-        ).flatMap(BackupTarget.init)
+            as: "a valid backup location",
+            by: BackupTarget.init
+        )
     }
 
     /// Parses a backup interval. Schedules are aligned to the start of a day, so it must divide a day evenly or be a
@@ -57,10 +57,10 @@ enum BackupReader {
     private static func period(_ cursor: Cursor) -> Int? {
         cursor.text(
             "whole days, or an interval of at least an hour that divides a day evenly, such as `every: 6h`",
+            as: "a valid backup interval",
             where: {
                 Periods.seconds($0).map { $0 >= 3600 && (Periods.day % $0 == 0 || $0 % Periods.day == 0) } ?? false
-            },
-            { "`\($0)` is not a valid backup interval" }
+            }
         ).flatMap(Periods.seconds)
     }
 
@@ -71,12 +71,9 @@ enum BackupReader {
             known: ["daily", "weekly", "monthly"]
         )
         for (key, path) in [("daily", \BackupSpec.Keep.daily), ("weekly", \.weekly), ("monthly", \.monthly)] {
-            let text = mapping?[key]?.text(
-                "a number from 0 to 1000, such as `\(key): 7`",
-                where: { Int($0).map { (0...1000).contains($0) } ?? false },
-                { "`\($0)` is not a valid number of backups to keep" }
-            )
-            if let number = text.flatMap({ Int($0) }) { keep[keyPath: path] = number }
+            let form = "a number from 0 to 1000, such as `\(key): 7`"
+            let number = mapping?[key]?.number(form, as: "a valid number of backups to keep", in: 0...1000)
+            if let number { keep[keyPath: path] = number }
         }
         return keep
     }

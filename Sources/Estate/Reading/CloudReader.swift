@@ -37,8 +37,7 @@ enum CloudReader {
         }
         let items = disks?.list("the sizes of its volumes, such as `disks: [100G]`") ?? []
         let volumes = items.filter { !$0.isMapping }.compactMap {
-            $0.text("a size from 10G to 10T", where: { gigabytes($0) != nil }, { "`\($0)` is not a valid volume size" })
-                .flatMap(gigabytes)
+            $0.parsed("a size from 10G to 10T", as: "a valid volume size", by: gigabytes)
         }
         if volumes.count > 16 { disks?.fault("a server can have at most 16 volumes", "use fewer and larger volumes") }
         return ServerSpec(type: name(own?["type"]), location: name(own?["location"]), volumes: volumes)
@@ -59,8 +58,8 @@ enum CloudReader {
     private static func name(_ cursor: Cursor?) -> String? {
         cursor?.text(
             "the provider's name for the server type or location, such as `cx43` or `fsn1`",
-            where: { Names.isLabel($0.lowercased()) },
-            { "`\($0)` is not a valid server type or location" }
+            as: "a valid server type or location",
+            where: { Names.isLabel($0.lowercased()) }
         )?.lowercased()
     }
 }

@@ -49,28 +49,42 @@ struct Cursor {
         return text
     }
 
-    func port(_ example: String) -> Int? {
-        text(example, where: { Names.port($0) != nil }, { "`\($0)` is not a port" }).flatMap(Names.port)
+    /// Reads a string. If it is invalid, records that it is not `kind`, such as "a valid duration".
+    func text(_ example: String, as kind: String, where isValid: (String) -> Bool) -> String? {
+        text(example, where: isValid, { "`\($0)` is not \(kind)" })
     }
 
+    /// Reads a string and converts it. If `parse` returns nil, records that the string is not `kind`.
+    func parsed<Value>(_ example: String, as kind: String, by parse: (String) -> Value?) -> Value? {
+        text(example, as: kind, where: { parse($0) != nil }).flatMap(parse)
+    }
+
+    func number(_ example: String, as kind: String, in allowed: ClosedRange<Int>) -> Int? {
+        text(example, as: kind, where: { word in Int(word).map { allowed.contains($0) } ?? false }).flatMap { Int($0) }
+    }
+
+    func seconds(_ example: String, as kind: String, least: Int) -> Int? {
+        text(example, as: kind, where: { (Periods.seconds($0) ?? -1) >= least }).flatMap(Periods.seconds)
+    }
+
+    func size(_ example: String, as kind: String, least: Int) -> Int? {
+        text(example, as: kind, where: { (ByteCount.parse($0) ?? -1) >= least }).flatMap(ByteCount.parse)
+    }
+
+    func port(_ example: String) -> Int? { parsed(example, as: "a port", by: Names.port) }
+
     func address(_ example: String) -> String? {
-        text(example, where: { AddressRange.address($0) != nil }, { "`\($0)` is not an IPv4 address" })
+        text(example, as: "an IPv4 address", where: { AddressRange.address($0) != nil })
     }
 
     func range(_ example: String) -> AddressRange? {
-        text(example, where: { AddressRange($0) != nil }, { "`\($0)` is not a range of IPv4 addresses" })
-            .flatMap(AddressRange.init)
+        parsed(example, as: "a range of IPv4 addresses", by: AddressRange.init)
     }
 
     func oneOf<Choice: CaseIterable & RawRepresentable>(_ type: Choice.Type) -> Choice?
     where Choice.RawValue == String {
         let choices = Choice.allCases.map { "`\($0.rawValue)`" }.joined(separator: ", ")
-        guard let text = text("one of \(choices)") else { return nil }
-        guard let choice = Choice(rawValue: text) else {
-            fault("`\(text)` is not a valid value", "use one of \(choices)")
-            return nil
-        }
-        return choice
+        return parsed("one of \(choices)", as: "a valid value", by: { Choice(rawValue: $0) })
     }
 
     func list(_ example: String) -> [Cursor]? {
@@ -85,16 +99,14 @@ struct Cursor {
     /// Reads a mapping. If `known` is given, any other key is an error.
     ///
     /// - Parameter remedies: specific advice for unknown keys that users often try.
-    func mapping(_ example: String, known: [String]? = nil, later: [String] = [], remedies: [String: String] = [:])
-        -> MappingCursor?
-    {
+    func mapping(_ example: String, known: [String]? = nil, remedies: [String: String] = [:]) -> MappingCursor? {
         guard isReadable(example) else { return nil }
         guard case .mapping(let entries) = node.content else {
             fault("expected a mapping, found \(node.kind)", "use \(example)")
             return nil
         }
         let mapping = MappingCursor(entries: entries, position: position, path: path, faults: faults)
-        if let known { mapping.refuseOthers(than: known, later: later, remedies: remedies) }
+        if let known { mapping.refuseOthers(than: known, remedies: remedies) }
         return mapping
     }
 

@@ -36,10 +36,7 @@ enum DatabaseReader {
                 ? UInt32(text.dropLast(2)).map { Double($0) / 1000 } : Periods.seconds(text).map(Double.init)
         }
         let form = "a duration, such as `slow_log: 500ms` or `2s`, or `off`"
-        return cursor.text(form, where: { $0 == "off" || seconds($0) != nil }, { "`\($0)` is not a valid duration" })
-            .flatMap(
-                seconds
-            )
+        return cursor.text(form, as: "a valid duration", where: { $0 == "off" || seconds($0) != nil }).flatMap(seconds)
     }
 
     private static func databases(_ cursor: Cursor) -> [Database] {
@@ -84,9 +81,7 @@ enum DatabaseReader {
     }
 
     private static func user(_ name: String, _ mapping: MappingCursor, secret: String) -> DatabaseUser? {
-        let password = mapping.require("password", "add `password: !secret \(secret)`").flatMap { cursor in
-            cursor.password(secret: secret)
-        }
+        let password = mapping.require("password", "add `password: !secret \(secret)`")?.password(secret: secret)
         let routing = mapping["routing"]?.oneOf(RoutingPolicy.self) ?? .split
         let connections = mapping["connections"].flatMap(connections)
         let causality = mapping["causal"]?.oneOf(Causality.self)
@@ -95,18 +90,17 @@ enum DatabaseReader {
         let timezone = mapping["timezone"].flatMap(TimeZoneReader.readNameOrOffset)
         let sqlMode = mapping["sql_mode"].flatMap(sqlMode)
         guard let password else { return nil }
-        var user = DatabaseUser(
+        return DatabaseUser(
             name: name,
             password: password,
             routing: routing,
             causality: causality,
             connections: connections,
-            isExactlyOnce: isExactlyOnce
+            isExactlyOnce: isExactlyOnce,
+            characterSet: characterSet,
+            timezone: timezone,
+            sqlMode: sqlMode
         )
-        user.characterSet = characterSet
-        user.timezone = timezone
-        user.sqlMode = sqlMode
-        return user
     }
 
     private static func sqlMode(_ cursor: Cursor) -> SQLMode? {
@@ -150,21 +144,13 @@ enum DatabaseReader {
     }
 
     static func connections(_ cursor: Cursor) -> Int? {
-        cursor.text(
-            "a number from 1 to 10000, such as `connections: 50`",
-            where: { Int($0).map { (1...10_000).contains($0) } == true },
-            { "`\($0)` is not a valid number of connections" }
-        ).flatMap { Int($0) }
+        let form = "a number from 1 to 10000, such as `connections: 50`"
+        return cursor.number(form, as: "a valid number of connections", in: 1...10_000)
     }
 
     static func size(_ cursor: Cursor, _ key: String, least: Int) -> Int? {
         let form = "a size of \(least >> 20)M or more, such as `\(key): 2G`"
-        return cursor.text(
-            form,
-            where: { (ByteCount.parse($0) ?? 0) >= least },
-            { "`\($0)` is not a valid \(key) size" }
-        )
-        .flatMap(ByteCount.parse)
+        return cursor.size(form, as: "a valid \(key) size", least: least)
     }
 }
 

@@ -7,7 +7,7 @@ enum DisksReader {
         var disks: [String] = []
         for item in items ?? [] where !item.isMapping {
             let form = "an absolute path below `/dev`, such as `/dev/disk/by-id/nvme-…`, or \(fileExample)"
-            guard let disk = item.text(form, where: Names.isDevice, { "`\($0)` is not a device" }) else { continue }
+            guard let disk = item.text(form, as: "a device", where: Names.isDevice) else { continue }
             if disks.contains(disk) {
                 item.fault("`\(disk)` is listed twice", "list each disk once")
             } else {
@@ -26,11 +26,11 @@ enum DisksReader {
     static func fileBytes(_ cursor: Cursor?) -> Int? {
         let files = (cursor?.items ?? []).filter(\.isMapping)
         for extra in files.dropFirst() { extra.fault("a host can have only one file", "use one larger file") }
-        let size = files.first?.mapping(fileExample, known: ["file"])?.require("file", "use \(fileExample)")?.text(
+        let size = files.first?.mapping(fileExample, known: ["file"])?.require("file", "use \(fileExample)")?.size(
             "a size of at least 5G, such as \(fileExample)",
-            where: { (ByteCount.parse($0) ?? 0) >= CephFile.smallest },
-            { "`\($0)` is not a valid size for Ceph's file" }
+            as: "a valid size for Ceph's file",
+            least: CephFile.smallest
         )
-        return size.flatMap(ByteCount.parse).map { ($0 >> 20) << 20 }
+        return size.map { ($0 >> 20) << 20 }
     }
 }

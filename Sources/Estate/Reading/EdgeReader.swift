@@ -50,13 +50,13 @@ enum EdgeReader {
         else { return nil }
         let email = mapping["email"]?.text(
             "an email address, such as `email: ops@weather.example`",
-            where: Names.isEmail,
-            { "`\($0)` is not a valid email address" }
+            as: "a valid email address",
+            where: Names.isEmail
         )
         let directory = mapping["ca"]?.text(
             "the directory of an ACME server, such as `ca: https://ca.weather.internal/acme/directory`",
-            where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
-            { "`\($0)` is not a valid HTTPS URL" }
+            as: "a valid HTTPS URL",
+            where: { $0.hasBytePrefix("https://") && Names.isURL($0) }
         )
         var spec = ACMESpec(
             email: email,
@@ -76,8 +76,8 @@ enum EdgeReader {
         let account = mapping.require("account", "add the account ID from the URL of the Cloudflare dashboard")?
             .text(
                 "the 32-character account ID from the URL of the Cloudflare dashboard",
-                where: { $0.utf8.count == 32 && $0.utf8.allSatisfy(Names.isAlphanumeric) },
-                { "`\($0)` is not a valid Cloudflare account ID" }
+                as: "a valid Cloudflare account ID",
+                where: { $0.utf8.count == 32 && $0.utf8.allSatisfy(Names.isAlphanumeric) }
             )
         let zones =
             mapping.require("zones", "add `zones: [weather.example]`")?
@@ -114,8 +114,8 @@ enum EdgeReader {
                 people: people.compactMap { person in
                     person.text(
                         "an email address, or `\"@weather.example\"` for a whole domain",
-                        where: { Names.isEmail($0) || ($0.hasPrefix("@") && Names.isHostName(String($0.dropFirst()))) },
-                        { "`\($0)` is not a valid email address" }
+                        as: "a valid email address",
+                        where: { Names.isEmail($0) || ($0.hasPrefix("@") && Names.isHostName(String($0.dropFirst()))) }
                     )
                 }
             )

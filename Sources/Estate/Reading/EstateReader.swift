@@ -65,8 +65,8 @@ package enum EstateReader {
         guard let mapping = root.mapping(smallest, known: keys) else { return nil }
         let name = mapping.require("estate", "add `estate: my-estate`")?.text(
             "up to 39 lower-case letters, digits and dashes, such as `estate: my-estate`",
-            where: Names.isEstate,
-            { "`\($0)` is not a valid estate name" }
+            as: "a valid estate name",
+            where: Names.isEstate
         )
         let network = mapping["network"].map(NetworkReader.read) ?? Network()
         let written = mapping.require("hosts", "add `hosts: { box: local }`")
@@ -106,20 +106,12 @@ package enum EstateReader {
 
     private static func timeoutFactor(_ cursor: Cursor) -> Int? {
         let allowed = TimeoutFactor.allowed
-        let text = cursor.text(
-            "a whole number from \(allowed.lowerBound) to \(allowed.upperBound), such as `timeout_factor: 4`",
-            where: { text in Int(text).map(allowed.contains) ?? false },
-            { text in "`\(text)` is not a valid timeout factor" }
-        )
-        return text.flatMap { Int($0) }
+        let form = "a whole number from \(allowed.lowerBound) to \(allowed.upperBound), such as `timeout_factor: 4`"
+        return cursor.number(form, as: "a valid timeout factor", in: allowed)
     }
 
     private static func upgradeWindow(_ cursor: Cursor) -> UpgradeWindow? {
-        let text = cursor.text(
-            "a day and a time, such as `upgrade_hosts: sunday 03:00` or `upgrade_hosts: daily 03:00`",
-            where: { UpgradeWindow($0) != nil },
-            { "`\($0)` is not a valid day and time" }
-        )
-        return text.flatMap(UpgradeWindow.init)
+        let form = "a day and a time, such as `upgrade_hosts: sunday 03:00` or `upgrade_hosts: daily 03:00`"
+        return cursor.parsed(form, as: "a valid day and time", by: UpgradeWindow.init)
     }
 }

@@ -40,15 +40,9 @@ extension EstateValidator {
     private func unknownDatabases(_ spec: DatabaseSpec, _ written: Cursor) {
         let known = spec.databases.map(\.name)
         for entry in written.mappingValue("users")?.entries ?? [] {
-            for key in ["reads", "writes"] {
-                guard let list = entry.value.mappingValue(key), case .list(let items) = list.node.content else {
-                    continue
-                }
-                for (index, item) in items.enumerated() {
-                    guard case .scalar(let name, _) = item.content, !known.contains(name) else { continue }
-                    let cursor = Cursor(node: item, path: "\(list.path)[\(index)]", faults: list.faults)
-                    cursor.fault("there is no database `\(name)`", Spelling.remedy(for: name, among: known))
-                }
+            for item in ["reads", "writes"].flatMap({ entry.value.mappingValue($0)?.items ?? [] }) {
+                guard case .scalar(let name, _) = item.node.content, !known.contains(name) else { continue }
+                item.fault("there is no database `\(name)`", Spelling.remedy(for: name, among: known))
             }
         }
     }

@@ -2,10 +2,7 @@ extension EstateValidator {
     /// Checks that at least three hosts have disks when Ceph is used, one for each replica.
     func storage() {
         guard estate.storage.engine == .ceph, let written = root["storage"] else { return }
-        let equipped = (root["hosts"]?.entries ?? []).filter { entry in
-            guard case .list(let disks)? = entry.value.mappingValue("disks")?.node.content else { return false }
-            return !disks.isEmpty
-        }
+        let equipped = (root["hosts"]?.entries ?? []).filter { $0.value.mappingValue("disks")?.items.isEmpty == false }
         guard equipped.count < StorageEngine.minimumHosts else { return }
         let names = equipped.map(\.key).joined(separator: " and ")
         let found =

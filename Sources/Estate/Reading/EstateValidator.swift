@@ -26,11 +26,7 @@ struct EstateValidator {
         cloud()
     }
 
-    private var hasSeveralHosts: Bool { (root["hosts"].flatMap(Self.count) ?? 0) > 1 }
-
-    private static func count(_ cursor: Cursor) -> Int? {
-        if case .mapping(let entries) = cursor.node.content { entries.count } else { nil }
-    }
+    private var hasSeveralHosts: Bool { (root["hosts"]?.node.entries.count ?? 0) > 1 }
 
     private func addresses() {
         var seen: [UInt32: String] = [:]

@@ -80,13 +80,11 @@ enum HostsReader {
 
     private static func target(_ cursor: Cursor) -> SSHTarget? {
         let form = "`local`, or `[user@]host[:port]` such as `root@203.0.113.11` or `\"root@[2001:db8::11]:2222\"`"
-        guard let text = cursor.text(form) else { return nil }
-        if text == "local" { return .local }
-        guard let target = SSHTarget(remote: text) else {
-            cursor.fault("`\(text)` is not a valid SSH login", "use \(form)")
-            return nil
-        }
-        return target
+        return cursor.parsed(
+            form,
+            as: "a valid SSH login",
+            by: { $0 == "local" ? SSHTarget.local : SSHTarget(remote: $0) }
+        )
     }
 
     private static func publicAddresses(_ cursor: Cursor) -> [String] {
@@ -94,8 +92,8 @@ enum HostsReader {
         return (cursor.isList ? cursor.items : [cursor]).compactMap { item in
             let text = item.text(
                 example,
-                where: { AddressRange.address($0) != nil || IPv6Range.isAddress($0) },
-                { "`\($0)` is not an IP address" }
+                as: "an IP address",
+                where: { AddressRange.address($0) != nil || IPv6Range.isAddress($0) }
             )
             // DNS providers report addresses in their shortest form.
             return text.flatMap { AddressRange($0)?.description ?? IPv6Range($0)?.description }

@@ -17,7 +17,7 @@ enum JobsReader {
         for entry in mapping.entries where entry.value.node.isNull && entry.key.containsByte(of: ":*0123456789") {
             remedies[entry.key] = "put a schedule that contains commas in quotes"
         }
-        mapping.refuseOthers(than: keys, later: [], remedies: remedies)
+        mapping.refuseOthers(than: keys, remedies: remedies)
     }
 
     private static func isUser(_ text: String) -> Bool {
@@ -37,20 +37,16 @@ enum JobsReader {
         refuseUnknownKeys(of: mapping)
         let place = mapping.require("run", "add `run: site/web`")?.text(
             "a stack and its service, such as `run: site/web`",
-            where: { $0.splitBytes(at: "/").count == 2 },
-            { "`\($0)` is not `stack/service`" }
+            as: "`stack/service`",
+            where: { $0.splitBytes(at: "/").count == 2 }
         )?.splitBytes(at: "/")
         let schedule = mapping.require("at", "add `at: daily 03:00`").flatMap(ScheduleReader.read)
         let user = mapping["user"]?.text(
             "a name or number, such as `user: www-data` or `user: \"33:33\"`",
-            where: isUser,
-            { "`\($0)` is not a valid user" }
+            as: "a valid user",
+            where: isUser
         )
-        let timeout = mapping["timeout"]?.text(
-            "a duration, such as `timeout: 2h`",
-            where: { Periods.seconds($0) ?? 0 > 0 },
-            { "`\($0)` is not a valid duration" }
-        )
+        let timeout = mapping["timeout"]?.seconds("a duration, such as `timeout: 2h`", as: "a valid duration", least: 1)
         let words = mapping["command"]?.value(.words)
         let command = words?.text.map { ["sh", "-c", $0] } ?? words?.items.compactMap(\.text)
         if command?.isEmpty == true {
@@ -63,7 +59,7 @@ enum JobsReader {
             service: place[1],
             command: command,
             schedule: schedule,
-            timeout: timeout.flatMap(Periods.seconds),
+            timeout: timeout,
             user: user,
             timezone: timezone
         )

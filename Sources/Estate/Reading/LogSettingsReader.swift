@@ -15,11 +15,7 @@ enum LogSettingsReader {
     }
 
     private static func retention(_ cursor: Cursor) -> Int? {
-        let text = cursor.text(
-            "a duration of at least one day, such as `keep: 14d`",
-            where: { text in (Periods.seconds(text) ?? 0) >= Periods.day },
-            { text in "`\(text)` is not a valid retention period" }
-        )
-        return text.flatMap(Periods.seconds)
+        let form = "a duration of at least one day, such as `keep: 14d`"
+        return cursor.seconds(form, as: "a valid retention period", least: Periods.day)
     }
 }

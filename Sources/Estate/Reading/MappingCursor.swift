@@ -41,14 +41,10 @@ struct MappingCursor {
         return nil
     }
 
-    func refuseOthers(than known: [String], later: [String], remedies: [String: String] = [:]) {
+    func refuseOthers(than known: [String], remedies: [String: String]) {
         for entry in entries where !faults.budget.isExhausted && !known.contains(entry.key) {
-            if later.contains(entry.key) {
-                entry.name.fault("this version of Trivet does not support `\(entry.key)` yet", "remove it for now")
-            } else {
-                let remedy = remedies[entry.key] ?? Spelling.remedy(for: entry.key, among: known)
-                entry.name.fault("unknown key `\(entry.key)`", remedy)
-            }
+            let remedy = remedies[entry.key] ?? Spelling.remedy(for: entry.key, among: known)
+            entry.name.fault("unknown key `\(entry.key)`", remedy)
         }
     }
 }

@@ -28,19 +28,12 @@ enum MonitoringReader {
                 $0.text("the path of a rule file or directory, such as `rules: rules`")
             }
         }
-        let smallest: Int = 512 << 20
-        let size = cursor.mappingValue("keep_size")?.text(
-            "a size of 512M or more, such as `keep_size: 10G`",
-            where: { (ByteCount.parse($0) ?? 0) >= smallest },
-            { "`\($0)` is not a valid retention size" }
-        )
-        if let size, let bytes = ByteCount.parse(size) { spec.keepBytes = bytes }
-        let limit = cursor.mappingValue("sample_limit")?.text(
-            "a number from 1 to 1000000, such as `sample_limit: 50000`",
-            where: { (1...1_000_000).contains(Int($0) ?? 0) },
-            { "`\($0)` is not a valid sample limit" }
-        )
-        if let limit, let count = Int(limit) { spec.sampleLimit = count }
+        let size = "a size of 512M or more, such as `keep_size: 10G`"
+        let bytes = cursor.mappingValue("keep_size")?.size(size, as: "a valid retention size", least: 512 << 20)
+        if let bytes { spec.keepBytes = bytes }
+        let limit = "a number from 1 to 1000000, such as `sample_limit: 50000`"
+        let count = cursor.mappingValue("sample_limit")?.number(limit, as: "a valid sample limit", in: 1...1_000_000)
+        if let count { spec.sampleLimit = count }
     }
 
     private static func settings(_ cursor: Cursor) -> MonitoringSpec {
@@ -49,14 +42,11 @@ enum MonitoringReader {
         guard let mapping = cursor.mapping(example, known: known) else {
             return MonitoringSpec()
         }
-        let keep = mapping["keep"]?.text(
-            "a duration of a day or more, such as `keep: 90d`",
-            where: { (Periods.seconds($0) ?? 0) >= Periods.day },
-            { "`\($0)` is not a valid retention period" }
-        )
+        let period = "a duration of a day or more, such as `keep: 90d`"
+        let keep = mapping["keep"]?.seconds(period, as: "a valid retention period", least: Periods.day)
         let (name, image) = mapping["grafana"].map(grafana) ?? (nil, nil)
         return MonitoringSpec(
-            keepDays: keep.flatMap(Periods.seconds).map { $0 / Periods.day } ?? 90,
+            keepDays: keep.map { $0 / Periods.day } ?? 90,
             tunings: mapping["alerts"].map(tunings) ?? [:],
             grafana: name,
             grafanaImage: image ?? StackSpec.grafanaImage
@@ -71,8 +61,8 @@ enum MonitoringReader {
         let mapping = cursor.mapping(example, known: ["name", "image", "dashboards"])
         let image = mapping?["image"]?.text(
             "an image, such as `image: \(StackSpec.grafanaImage)`",
-            where: { ImageReference.parts(of: $0) != nil },
-            { "`\($0)` is not a valid image name" }
+            as: "a valid image name",
+            where: { ImageReference.parts(of: $0) != nil }
         )
         return (mapping?.require("name", "add `name: dashboards.weather.example`")?.hostName(example), image)
     }
@@ -95,12 +85,9 @@ enum MonitoringReader {
             cursor.fault("`\(alert.rawValue)` has no threshold to change", "use `\(alert.rawValue): off`, or remove it")
             return nil
         }
-        let above = cursor.mapping("`\(alert.rawValue): off` or `{ above: 95% }`", known: ["above"])?["above"]?.text(
-            "a percentage from 1% to 99%, such as `above: 95%`",
-            where: { percent($0) != nil },
-            { "`\($0)` is not a valid threshold" }
-        )
-        return above.flatMap(percent).map { .above(Double($0) / 100) }
+        let above = cursor.mapping("`\(alert.rawValue): off` or `{ above: 95% }`", known: ["above"])?["above"]
+        let form = "a percentage from 1% to 99%, such as `above: 95%`"
+        return above?.parsed(form, as: "a valid threshold", by: percent).map { .above(Double($0) / 100) }
     }
 
     private static func percent(_ text: String) -> Int? {

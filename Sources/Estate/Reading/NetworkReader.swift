@@ -19,11 +19,8 @@ enum NetworkReader {
             service: mapping["service"]?.address("one address, such as `service: 10.77.255.1`") ?? Network().service
         )
         network.isMesh = isMesh
-        network.ssh = mapping["ssh"]?.text(
-            "`ssh: anywhere`, or `ssh: admin` for the addresses under `admin`",
-            where: { Network.SSHAccess(rawValue: $0) != nil },
-            { "`\($0)` is not a valid value for `ssh`" }
-        ).flatMap(Network.SSHAccess.init)
+        let access = "`ssh: anywhere`, or `ssh: admin` for the addresses under `admin`"
+        network.ssh = mapping["ssh"]?.parsed(access, as: "a valid value for `ssh`", by: Network.SSHAccess.init)
         network.egress = mapping["egress"]?.list("a list of ranges, such as `egress: [203.0.113.0/24]`")?.compactMap(
             range
         )
@@ -53,18 +50,16 @@ enum NetworkReader {
     }
 
     private static func vpnTraffic(_ cursor: Cursor) -> VPNTraffic? {
-        cursor.text(
-            "a port with its transport, such as `1194/udp` or `1194/tcp`, or one of `esp`, `gre`, `ipip` and `sit`",
-            where: { text in VPNTraffic(text) != nil },
-            { text in "`\(text)` is not a valid port or protocol of a VPN" }
-        ).flatMap(VPNTraffic.init)
+        let form =
+            "a port with its transport, such as `1194/udp` or `1194/tcp`, or one of `esp`, `gre`, `ipip` and `sit`"
+        return cursor.parsed(form, as: "a valid port or protocol of a VPN", by: VPNTraffic.init)
     }
 
     private static func adminRange(_ cursor: Cursor) -> String? {
         cursor.text(
             "an address or a range, such as `203.0.113.7`, `203.0.113.0/24` or `\"2001:db8:7::/56\"`",
-            where: { text in AddressRange(text) != nil || IPv6Range(text) != nil },
-            { text in "`\(text)` is not a range of IPv4 or IPv6 addresses" }
+            as: "a range of IPv4 or IPv6 addresses",
+            where: { text in AddressRange(text) != nil || IPv6Range(text) != nil }
         )
     }
 
@@ -87,10 +82,7 @@ enum NetworkReader {
     }
 
     private static func ports(_ cursor: Cursor) -> OpenPorts? {
-        cursor.text(
-            "a port from 1 to 65535 such as `25`, `25565/udp`, or a range such as `10000-10100/udp`",
-            where: { OpenPorts($0) != nil },
-            { "`\($0)` is not a valid port" }
-        ).flatMap(OpenPorts.init)
+        let form = "a port from 1 to 65535 such as `25`, `25565/udp`, or a range such as `10000-10100/udp`"
+        return cursor.parsed(form, as: "a valid port", by: OpenPorts.init)
     }
 }

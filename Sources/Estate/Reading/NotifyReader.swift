@@ -25,20 +25,17 @@ enum NotifyReader {
     private static func telegram(_ cursor: Cursor) -> NotifySpec.Telegram? {
         let example = "`telegram: { chat: -1001234567890, token: !secret telegram }`"
         guard let mapping = cursor.mapping(example, known: ["chat", "token", "api"]) else { return nil }
-        let chat = mapping.require("chat", "add the chat ID: `trivet alerts chat` finds it")?.text(
-            "the chat ID, such as `chat: -1001234567890`",
-            where: { Int($0) != nil },
-            { "`\($0)` is not a valid Telegram chat ID" }
-        )
+        let chat = mapping.require("chat", "add the chat ID: `trivet alerts chat` finds it")?
+            .parsed("the chat ID, such as `chat: -1001234567890`", as: "a valid Telegram chat ID", by: { Int($0) })
         let token = mapping.require("token", "add `token: !secret telegram`")?
             .password(secret: "telegram", key: "token")
         let api = mapping["api"]?.text(
             "the URL of your own Bot API server, such as `api: https://telegram.example.org`",
-            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
-            { "`\($0)` is not a valid URL" }
+            as: "a valid URL",
+            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) }
         )
-        guard let number = chat.flatMap({ Int($0) }), let token else { return nil }
-        return NotifySpec.Telegram(chat: number, token: token, api: api)
+        guard let chat, let token else { return nil }
+        return NotifySpec.Telegram(chat: chat, token: token, api: api)
     }
 
     private static func email(_ cursor: Cursor) -> NotifySpec.Email? {
@@ -49,8 +46,8 @@ enum NotifyReader {
         func address(_ key: String) -> String? {
             mapping.require(key, "add `\(key): me@example.org`")?.text(
                 "an email address, such as `\(key): me@example.org`",
-                where: Names.isEmail,
-                { "`\($0)` is not a valid email address" }
+                as: "a valid email address",
+                where: Names.isEmail
             )
         }
         let server = mapping.require("server", "add `server: \"smtp.example.org:587\"`")?.text(
@@ -78,18 +75,14 @@ enum NotifyReader {
         }
         let topic = mapping.require("topic", "add `topic: https://ntfy.sh/my-estate`")?.text(
             "the topic's URL, such as `topic: https://ntfy.sh/my-estate`",
-            where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
-            { "`\($0)` is not a valid HTTPS URL" }
+            as: "a valid HTTPS URL",
+            where: { $0.hasBytePrefix("https://") && Names.isURL($0) }
         )
         return topic.map { NotifySpec.Ntfy(topic: $0, token: mapping["token"]?.password(secret: "ntfy", key: "token")) }
     }
 
     /// Parses quiet hours such as `22:00-07:00`.
     private static func quiet(_ cursor: Cursor) -> DaySpan? {
-        cursor.text(
-            "a time range, such as `quiet: 22:00-07:00`",
-            where: { DaySpan($0) != nil },
-            { "`\($0)` is not a valid time range" }
-        ).flatMap(DaySpan.init)
+        cursor.parsed("a time range, such as `quiet: 22:00-07:00`", as: "a valid time range", by: DaySpan.init)
     }
 }

@@ -19,8 +19,8 @@ enum PostgresReader {
     private static func members(_ cursor: Cursor, hosts: Int) -> Int? {
         let text = cursor.text(
             "`members: 3` to survive the loss of a host, or `members: 1`",
-            where: ["1", "3"].contains,
-            { "`\($0)` is not a valid number of members" }
+            as: "a valid number of members",
+            where: ["1", "3"].contains
         )
         guard let count = text.flatMap({ Int($0) }) else { return nil }
         guard count > hosts else { return count }

@@ -44,8 +44,8 @@ enum RegistriesReader {
     private static func namespace(_ cursor: Cursor) -> String? {
         cursor.text(
             "a user, group or project in lower case, such as `weather` or `weather/site`",
-            where: { ImageReference.parts(of: "registry.example/\($0)")?.path == $0 },
-            { "`\($0)` is not a valid namespace" }
+            as: "a valid namespace",
+            where: { ImageReference.parts(of: "registry.example/\($0)")?.path == $0 }
         )
     }
 
@@ -68,8 +68,8 @@ enum RegistriesReader {
         let usual = OwnRegistry()
         let name = mapping["name"]?.text(
             "a host name with a dot, such as `name: registry.internal`",
-            where: { Names.isHostName($0) && $0.contains(".") },
-            { "`\($0)` is not a valid registry name" }
+            as: "a valid registry name",
+            where: { Names.isHostName($0) && $0.contains(".") }
         )
         let builders = mapping["builders"]?.list("a list, such as `builders: [10.0.0.50, containers]`") ?? []
         let containers = builders.filter(isContainers)

@@ -48,7 +48,7 @@ enum RouteGuardsReader {
     }
 
     private static func name(_ cursor: Cursor) -> String? {
-        cursor.text(nameExample, where: isName, { "`\($0)` is not a valid name for a person or group" })
+        cursor.text(nameExample, as: "a valid name for a person or group", where: isName)
     }
 
     private static func isName(_ text: String) -> Bool {

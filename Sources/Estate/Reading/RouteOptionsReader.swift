@@ -37,22 +37,15 @@ enum RouteOptionsReader {
         if mapping["log"]?.flag() == false { route.options.isLogged = false }
         route.options.hstsSeconds = seconds(mapping["hsts"], least: 0, example: "hsts: 365d")
         route.options.timeoutSeconds = seconds(mapping["timeout"], least: shortestTimeout, example: "timeout: 2m")
-        let upload = mapping["upload"]?.text(
-            "a size such as `upload: 100M`, or leave it out for no limit",
-            where: { (ByteCount.parse($0) ?? 0) > 0 },
-            { "`\($0)` is not a valid upload limit" }
-        )
-        route.options.uploadBytes = upload.flatMap(ByteCount.parse)
+        let upload = "a size such as `upload: 100M`, or leave it out for no limit"
+        route.options.uploadBytes = mapping["upload"]?.size(upload, as: "a valid upload limit", least: 1)
         if let cursor = mapping["headers"] { readHeaders(cursor, into: &route.options) }
         return route
     }
 
     private static func seconds(_ cursor: Cursor?, least: Int, example: String) -> Int? {
-        guard let cursor, let text = cursor.text("a duration, such as `\(example)`") else { return nil }
-        if let seconds = Periods.seconds(text), seconds >= least { return seconds }
         let wanted = least == 0 ? "a valid duration" : "a duration of at least \(Periods.text(least))"
-        cursor.fault("`\(text)` is not \(wanted)", "use a duration, such as `\(example)`")
-        return nil
+        return cursor?.seconds("a duration, such as `\(example)`", as: wanted, least: least)
     }
 
     private static func readTrust(_ cursor: Cursor, into route: inout WrittenRoute) {
@@ -115,10 +108,7 @@ extension Cursor {
 
     /// Reads a host name, and returns it in lower-case ASCII.
     func hostName(_ example: String, allowsWildcard: Bool = false) -> String? {
-        guard let written = text(example) else { return nil }
-        let name = allowsWildcard ? HostName.ascii(written) : HostName.exact(written)
-        if name == nil { fault("`\(written)` is not a host name", "use \(example)") }
-        return name
+        parsed(example, as: "a host name", by: { allowsWildcard ? HostName.ascii($0) : HostName.exact($0) })
     }
 
     func edgeFile(_ example: String) -> EdgeFile? {

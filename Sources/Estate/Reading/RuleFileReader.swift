@@ -32,8 +32,8 @@ enum RuleFileReader {
         var options = durations(["interval", "query_offset"], in: mapping)
         options["limit"] = mapping["limit"]?.text(
             "a number of series, such as `limit: 100`",
-            where: { UInt32($0) != nil },
-            { "`\($0)` is not a valid limit" }
+            as: "a valid limit",
+            where: { UInt32($0) != nil }
         )
         let labels = pairs(mapping["labels"])
         let items = mapping["rules"]?.list("a list, such as \(example)") ?? []
@@ -74,8 +74,8 @@ enum RuleFileReader {
     private static func alertName(_ cursor: Cursor) -> String? {
         let name = cursor.text(
             "a name such as `alert: QueueLong`",
-            where: { !$0.isEmpty && !$0.containsByte(of: "{}\n") },
-            { "`\($0)` is not a valid alert name" }
+            as: "a valid alert name",
+            where: { !$0.isEmpty && !$0.containsByte(of: "{}\n") }
         )
         if let name, DefaultAlert(rawValue: name) != nil || otherAlerts.contains(name) {
             cursor.fault("`\(name)` is the name of a built-in alert", "rename your alert, or remove it")
@@ -86,8 +86,8 @@ enum RuleFileReader {
     private static func seriesName(_ cursor: Cursor) -> String? {
         let name = cursor.text(
             "letters, digits, underscores and colons, such as `record: service:requests:rate5m`",
-            where: { isIdentifier($0.replacingBytes(":", with: "_")) },
-            { "`\($0)` is not a valid metric name" }
+            as: "a valid metric name",
+            where: { isIdentifier($0.replacingBytes(":", with: "_")) }
         )
         if let name, isReserved(name) {
             cursor.fault(
@@ -128,8 +128,8 @@ enum RuleFileReader {
         for key in keys {
             all[key] = mapping[key]?.text(
                 "a duration such as `\(key): 5m` or `\(key): 1h30m`",
-                where: PromQL.isDuration,
-                { "`\($0)` is not a valid duration" }
+                as: "a valid duration",
+                where: PromQL.isDuration
             )
         }
         return all

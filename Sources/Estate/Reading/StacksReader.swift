@@ -50,8 +50,8 @@ enum StacksReader {
         stack.isPublished = mapping["published"]?.flag()
         stack.from = mapping["from"]?.text(
             "the old server, such as `from: root@old.example`",
-            where: { SSHTarget(login: $0) != nil },
-            { "`\($0)` is not a valid SSH login" }
+            as: "a valid SSH login",
+            where: { SSHTarget(login: $0) != nil }
         )
         return stack
     }

@@ -26,8 +26,8 @@ enum StorageReader {
     private static func days(_ cursor: Cursor) -> Int? {
         let seconds = cursor.text(
             "one or more whole days, such as `keep_removed: 7d`",
-            where: { Periods.seconds($0).map { $0 >= Periods.day && $0 % Periods.day == 0 } == true },
-            { "`\($0)` is not a valid number of days" }
+            as: "a valid number of days",
+            where: { Periods.seconds($0).map { $0 >= Periods.day && $0 % Periods.day == 0 } == true }
         )
         return seconds.flatMap(Periods.seconds).map { $0 / Periods.day }
     }

@@ -7,14 +7,14 @@ package enum TimeZoneReader {
     private static let example = "a region and a city, such as `timezone: Europe/Stockholm`, or `UTC`"
 
     static func read(_ cursor: Cursor) -> String? {
-        cursor.text(example, where: isName, { "`\($0)` is not a valid time zone" })
+        cursor.text(example, as: "a valid time zone", where: isName)
     }
 
     static func readNameOrOffset(_ cursor: Cursor) -> String? {
         cursor.text(
             "\(example), or an offset such as `+01:00`",
-            where: { isName($0) || isOffset($0) },
-            { "`\($0)` is not a valid time zone" }
+            as: "a valid time zone",
+            where: { isName($0) || isOffset($0) }
         )
     }
 

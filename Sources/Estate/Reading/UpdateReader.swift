@@ -61,18 +61,14 @@ enum UpdateReader {
         rule.trial = mapping["trial"].flatMap { seconds($0, "`trial: 5m`") }
         rule.window = mapping["window"]?.text(
             "a time range, such as `window: 02:00-05:00`, or `any`",
-            where: { $0 == "any" || DaySpan($0) != nil },
-            { "`\($0)` is not a valid time range" }
+            as: "a valid time range",
+            where: { $0 == "any" || DaySpan($0) != nil }
         ).map { DaySpan($0) ?? .whole }
         return rule
     }
 
     private static func range(_ cursor: Cursor) -> TagRange? {
-        cursor.text(
-            "`1.x`, `1.2.x`, or `x` for any version",
-            where: { TagRange($0) != nil },
-            { "`\($0)` is not a valid range of tags" }
-        ).flatMap { TagRange($0) }
+        cursor.parsed("`1.x`, `1.2.x`, or `x` for any version", as: "a valid range of tags", by: { TagRange($0) })
     }
 
     static func rebalance(_ cursor: Cursor) -> Int? {
@@ -80,11 +76,10 @@ enum UpdateReader {
     }
 
     private static func seconds(_ cursor: Cursor, _ example: String) -> Int? {
-        cursor.text(
+        cursor.parsed(
             "a duration, such as \(example)",
-            where: { $0 == "0" || Periods.seconds($0) != nil },
-            { "`\($0)` is not a valid duration" }
+            as: "a valid duration",
+            by: { $0 == "0" ? 0 : Periods.seconds($0) }
         )
-        .map { Periods.seconds($0) ?? 0 }
     }
 }

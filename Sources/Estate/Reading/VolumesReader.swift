@@ -19,7 +19,7 @@ enum VolumesReader {
     static func quota(_ cursor: Cursor) -> Int? {
         guard let text = cursor.text("a size such as `quota: 20G`") else { return nil }
         if let diagnosis = diagnosis(withQuota: text) {
-            cursor.fault(diagnosis.problem, diagnosis.remedy)
+            cursor.report(diagnosis)
             return nil
         }
         return ByteCount.parse(text)
@@ -43,18 +43,13 @@ enum VolumesReader {
     private static func snapshots(_ cursor: Cursor) -> SnapshotSchedule? {
         let example = "`snapshots: { every: 1h, keep: 24 }`"
         guard let mapping = cursor.mapping(example, known: ["every", "keep"]) else { return nil }
-        let every = mapping.require("every", "add \(example)")?.text(
-            "a duration of a minute or more, such as `every: 1h`",
-            where: { Periods.seconds($0).map { $0 >= 60 } == true },
-            { "`\($0)` is not a valid snapshot interval" }
-        )
-        let keep = mapping.require("keep", "add \(example)")?.text(
-            "a number from 1 to \(maximumSnapshots), such as `keep: 24`",
-            where: { Int($0).map { (1...maximumSnapshots).contains($0) } == true },
-            { "`\($0)` is not a valid number of snapshots to keep" }
-        )
-        guard let seconds = every.flatMap(Periods.seconds), let count = keep.flatMap({ Int($0) }) else { return nil }
-        return SnapshotSchedule(every: seconds, keep: count)
+        let every = mapping.require("every", "add \(example)")?
+            .seconds("a duration of a minute or more, such as `every: 1h`", as: "a valid snapshot interval", least: 60)
+        let form = "a number from 1 to \(maximumSnapshots), such as `keep: 24`"
+        let keep = mapping.require("keep", "add \(example)")?
+            .number(form, as: "a valid number of snapshots to keep", in: 1...maximumSnapshots)
+        guard let every, let keep else { return nil }
+        return SnapshotSchedule(every: every, keep: keep)
     }
 
     /// The maximum number of scheduled snapshots per volume. Ceph allows 100 (`mds_max_snaps_per_dir`), and the rest

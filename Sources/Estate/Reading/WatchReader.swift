@@ -27,10 +27,8 @@ enum WatchReader {
         }
         let name = mapping.require("name", "add `name: front page`")?.text(
             "a name to show in alerts, such as `name: front page`",
-            where: {
-                (1...60).contains($0.count) && !$0.contains(where: \.isNewline) && !$0.containsByte(of: "\"\\{}")
-            },
-            { "`\($0)` is not a valid watch name" }
+            as: "a valid watch name",
+            where: { (1...60).contains($0.count) && !$0.contains(where: \.isNewline) && !$0.containsByte(of: "\"\\{}") }
         )
         let given = kinds.filter { mapping[$0.key] != nil }
         guard given.count == 1, let (kind, own) = given.first else {
@@ -69,13 +67,10 @@ enum WatchReader {
     }
 
     private static func metric(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
-        let duration = mapping["for"]?.text(
-            "a duration such as `for: 5m` or `for: 0s`",
-            where: { Periods.seconds($0) != nil },
-            { "`\($0)` is not a valid duration" }
-        )
+        let form = "a duration such as `for: 5m` or `for: 0s`"
+        let duration = mapping["for"]?.parsed(form, as: "a valid duration", by: Periods.seconds)
         guard let query = QuerySyntax.read(value) else { return nil }
-        return .metric(query, lasting: duration.flatMap(Periods.seconds) ?? 60)
+        return .metric(query, lasting: duration ?? 60)
     }
 
     private static func name(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
@@ -87,20 +82,17 @@ enum WatchReader {
 
     private static func page(_ value: Cursor, _ mapping: MappingCursor) -> PageWatch? {
         guard let address = address(value) else { return nil }
-        let status = mapping["status"]?.text(
-            "a number from 100 to 599, such as `status: 200`",
-            where: { Int($0).map { (100...599).contains($0) } == true },
-            { "`\($0)` is not a valid HTTP status code" }
-        )
+        let codes = "a number from 100 to 599, such as `status: 200`"
+        let status = mapping["status"]?.number(codes, as: "a valid HTTP status code", in: 100...599)
         let certificate = mapping["certificate"].flatMap { period($0, "certificate: 14d", least: 3600) }
         let under = mapping["under"]?.text(
             "a duration from 100ms to 30s, such as `under: 3s`",
-            where: { milliseconds($0).map { (100...30_000).contains($0) } == true },
-            { "`\($0)` is not a valid response time limit" }
+            as: "a valid response time limit",
+            where: { milliseconds($0).map { (100...30_000).contains($0) } == true }
         )
         return PageWatch(
             address: address,
-            status: status.flatMap { Int($0) },
+            status: status,
             content: mapping["contains"]?.text("text that the page must contain, such as `contains: Temperature`"),
             under: under.flatMap(milliseconds) ?? 10_000,
             certificate: certificate ?? 14 * Periods.day
@@ -114,17 +106,14 @@ enum WatchReader {
     private static func address(_ cursor: Cursor) -> String? {
         cursor.text(
             "a URL, such as `https://weather.example/`",
-            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
-            { "`\($0)` is not a valid HTTP or HTTPS URL" }
+            as: "a valid HTTP or HTTPS URL",
+            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) }
         )
     }
 
     private static func period(_ cursor: Cursor, _ example: String, least: Int) -> Int? {
-        cursor.text(
-            "a duration such as `\(example)`",
-            where: { (Periods.seconds($0) ?? 0) >= least },
-            { "`\($0)` is not a duration of at least \(Periods.text(least))" }
-        ).flatMap(Periods.seconds)
+        let kind = "a duration of at least \(Periods.text(least))"
+        return cursor.seconds("a duration such as `\(example)`", as: kind, least: least)
     }
 
     private static func fresh(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
@@ -166,8 +155,8 @@ enum WatchReader {
         let path = source.require("path", "add a file, directory or pattern on the volume, such as `path: latest.csv`")?
             .text(
                 "a path on the volume, such as `path: wxsim/latest.csv`",
-                where: { Paths.staysInside($0) && !$0.isEmpty },
-                { "`\($0)` is not a relative path inside the volume" }
+                as: "a relative path inside the volume",
+                where: { Paths.staysInside($0) && !$0.isEmpty }
             )
         return volume.flatMap { volume in path.map { .file(volume: volume.replacingBytes("/", with: "_"), path: $0) } }
     }
