@@ -6,7 +6,7 @@ import FoundationEssentials
 package struct OldServer: Sendable {
     /// The records that the inventory script printed, keyed by kind and then by name.
     var found: [String: [String: String]] = [:]
-    /// The exact content of the records that are not UTF-8. In `found`, they have replacement characters.
+    /// The exact content of the records that are not UTF-8. In `found`, such lines are read as Latin-1.
     var binary: [String: [String: [UInt8]]] = [:]
 
     func bytes(_ kind: String, _ name: String) -> [UInt8]? {
@@ -50,10 +50,18 @@ extension OldServer {
         for line in output.split(separator: "\n") {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
             guard parts.count == 3, let data = Data(base64Encoded: parts[2]) else { continue }
-            let text = String(decoding: data, as: UTF8.self)
+            let text = Self.readable(data)
             found[parts[0], default: [:]][parts[1]] = text
             if !text.utf8.elementsEqual(data) { binary[parts[0], default: [:]][parts[1]] = Array(data) }
         }
         guard found["end"] != nil else { return nil }
+    }
+
+    /// Decodes each line as UTF-8 or else as Latin-1, because old files often mix the two.
+    private static func readable(_ data: Data) -> String {
+        let lines = Array(data).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        return lines.map { (line: ArraySlice<UInt8>) -> String in
+            String(validating: line, as: UTF8.self) ?? String(decoding: line.map { UInt32($0) }, as: UTF32.self)
+        }.joined(separator: "\n")
     }
 }
