@@ -1,5 +1,5 @@
 import TestSupport
-import Estate
+@testable import Estate
 import Testing
 
 @Suite struct `Reading an estate` {

@@ -1,5 +1,5 @@
 import Escaping
-import Estate
+@testable import Estate
 import Planning
 import TestSupport
 import Testing

@@ -79,11 +79,6 @@ extension Stack {
         /// The path relative to the stack's YAML file, such as `configs/site.conf`.
         package var path: String
         package var content: SealedText
-
-        package init(path: String, content: SealedText) {
-            self.path = path
-            self.content = content
-        }
     }
 
     /// The properties of a service that are needed to plan its deployment.
@@ -259,10 +254,4 @@ package struct ComposeResult: Sendable, Equatable {
     package var notes: [Note]
     /// The Compose and env files that were read.
     package var parsedFiles: Set<String> = []
-
-    package init(stack: Stack?, faults: [Fault], notes: [Note] = []) {
-        self.stack = stack
-        self.faults = faults
-        self.notes = notes
-    }
 }

@@ -10,20 +10,6 @@ package struct Reading<Value: Sendable>: Sendable {
     package var places: KeyPositions
     /// Messages about settings that are valid but may be unintended.
     package var notes: [Note]
-
-    package init(
-        value: Value?,
-        faults: [Fault] = [],
-        secretUses: [SecretUse] = [],
-        places: KeyPositions,
-        notes: [Note] = []
-    ) {
-        self.notes = notes
-        self.value = value
-        self.faults = faults
-        self.secretUses = secretUses
-        self.places = places
-    }
 }
 
 /// Maps key paths such as `stacks.site.routes.weather.example` to their line and column in a file.

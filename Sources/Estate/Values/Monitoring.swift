@@ -1,11 +1,11 @@
 /// The settings for metrics, alerts, custom checks and notifications.
 package struct MonitoringSpec: Sendable, Equatable {
     /// The retention period of metrics, in days.
-    package var keepDays: Int
+    package var keepDays: Int = 90
     /// The overrides for built-in alerts, keyed by alert name.
-    package var tunings: [String: AlertTuning]
+    package var tunings: [String: AlertTuning] = [:]
     /// The checks that the operator has defined, in file order.
-    package var watches: [Watch]
+    package var watches: [Watch] = []
     /// The disk space for metrics on each Prometheus host, in bytes.
     package var keepBytes: Int = 2 << 30
     /// The maximum number of series that one task may expose.
@@ -17,25 +17,12 @@ package struct MonitoringSpec: Sendable, Equatable {
     package var notify: NotifySpec?
     /// The host name of Grafana, or nil if Grafana is not deployed.
     package var grafana: String?
-    package var grafanaImage: String
+    package var grafanaImage: String = StackSpec.grafanaImage
     /// The directory of the operator's dashboards, relative to the estate file.
     package var grafanaDashboards: String?
 
-    package init(
-        keepDays: Int = 90,
-        tunings: [String: AlertTuning] = [:],
-        watches: [Watch] = [],
-        notify: NotifySpec? = nil,
-        grafana: String? = nil,
-        grafanaImage: String = StackSpec.grafanaImage
-    ) {
-        self.keepDays = keepDays
-        self.tunings = tunings
-        self.watches = watches
-        self.notify = notify
-        self.grafana = grafana
-        self.grafanaImage = grafanaImage
-    }
+    /// The settings of an estate file that does not mention monitoring.
+    package static let standard = MonitoringSpec()
 
     /// The first words of the names of the platform's metrics. Applications and recording rules must not use them.
     package static let platformMetrics = ["trivet", "node", "mysql", "probe", "prometheus", "alertmanager"]
@@ -104,12 +91,6 @@ package struct NameWatch: Sendable, Equatable {
     package var address: String?
     /// The DNS server to query.
     package var server: String
-
-    package init(name: String, address: String? = nil, server: String = "1.1.1.1") {
-        self.name = name
-        self.address = address
-        self.server = server
-    }
 }
 
 /// The source of the timestamp for a check that data is updated regularly.
@@ -157,25 +138,7 @@ package struct NotifySpec: Sendable, Equatable {
     /// The URL of an external dead man's switch, which raises an alarm when Trivet stops calling it.
     package var deadMan: SecretReference?
 
-    package init(
-        telegram: Telegram? = nil,
-        email: Email? = nil,
-        ntfy: Ntfy? = nil,
-        slack: SecretReference? = nil,
-        discord: SecretReference? = nil,
-        webhook: SecretReference? = nil,
-        quiet: DaySpan? = nil,
-        deadMan: SecretReference? = nil
-    ) {
-        self.telegram = telegram
-        self.email = email
-        self.ntfy = ntfy
-        self.slack = slack
-        self.discord = discord
-        self.webhook = webhook
-        self.quiet = quiet
-        self.deadMan = deadMan
-    }
+    package static let withoutChannels = NotifySpec()
 
     package var secrets: [SecretReference] {
         [telegram?.token, email?.password, ntfy?.token, slack, discord, webhook, deadMan].compactMap(\.self)

@@ -4,38 +4,18 @@ package struct PostgresSpec: Sendable, Equatable {
         package var name: String
         package var owner: User
         /// The extensions that Trivet creates, sorted by name.
-        package var extensions: [String]
-
-        package init(name: String, owner: User, extensions: [String] = []) {
-            self.name = name
-            self.owner = owner
-            self.extensions = extensions
-        }
+        package var extensions: [String] = []
     }
 
     package struct User: Sendable, Equatable {
         package var name: String
         package var password: SecretReference
         /// The databases in which the user acts as their owner, sorted by name.
-        package var writes: [String]
+        package var writes: [String] = []
         /// The databases that the user may only read, sorted by name.
-        package var reads: [String]
+        package var reads: [String] = []
         /// The most connections of the user on all hosts together, or nil for a share of the total.
         package var connections: Int?
-
-        package init(
-            name: String,
-            password: SecretReference,
-            writes: [String] = [],
-            reads: [String] = [],
-            connections: Int? = nil
-        ) {
-            self.name = name
-            self.password = password
-            self.writes = writes
-            self.reads = reads
-            self.connections = connections
-        }
     }
 
     /// The port at the service address, on which applications reach the primary.
@@ -51,19 +31,13 @@ package struct PostgresSpec: Sendable, Equatable {
     /// The number of hosts that run PostgreSQL: one or three.
     package var members: Int
     /// The databases, sorted by name.
-    package var databases: [Database]
+    package var databases: [Database] = []
     /// The users other than the owners, sorted by name.
-    package var users: [User]
+    package var users: [User] = []
     /// The size of each member's shared buffers in bytes, or nil to derive it from the host's memory.
     package var memory: Int?
     /// The number of connections that all applications together may have.
     package var connections = 200
-
-    package init(members: Int, databases: [Database] = [], users: [User] = []) {
-        self.members = members
-        self.databases = databases
-        self.users = users
-    }
 
     /// All users, including the owner of each database.
     package var allUsers: [User] { databases.map(\.owner) + users }

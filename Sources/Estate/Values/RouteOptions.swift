@@ -18,24 +18,14 @@ package struct RouteOptions: Sendable, Hashable, Codable {
         /// A host name or an IP address, without brackets.
         package var host: String
         package var port: Int
-
-        package init(host: String, port: Int) {
-            self.host = host
-            self.port = port
-        }
     }
 
     package struct Redirect: Sendable, Hashable, Codable {
         /// The target as `name[/path]`, which keeps the visitor's scheme, or as a URL. It has no trailing slash.
         package var target: String
-        package var isTemporary: Bool
+        package var isTemporary = false
         /// True if the operator wrote a slash after the target's path, and nil otherwise.
         package var endsInSlash: Bool?
-
-        package init(target: String, isTemporary: Bool = false) {
-            self.target = target
-            self.isTemporary = isTemporary
-        }
 
         /// The target as the operator wrote it.
         package var text: String { endsInSlash == true ? target + "/" : target }

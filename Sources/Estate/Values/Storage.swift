@@ -41,15 +41,8 @@ package struct VolumeSpec: Sendable, Equatable, Codable {
     /// The size limit in bytes, or nil for no limit.
     package var quota: Int?
     /// Whether only one host at a time may mount the volume, even for reading.
-    package var exclusive: Bool
+    package var exclusive = true
     package var snapshots: SnapshotSchedule?
-
-    package init(name: String, quota: Int? = nil, exclusive: Bool = true, snapshots: SnapshotSchedule? = nil) {
-        self.name = name
-        self.quota = quota
-        self.exclusive = exclusive
-        self.snapshots = snapshots
-    }
 }
 
 /// The interval and retention of a volume's automatic snapshots.

@@ -6,14 +6,6 @@ package struct SecretUse: Sendable, Equatable {
     package var column: Int
     package var path: String
 
-    package init(name: String, file: String, line: Int, column: Int, path: String) {
-        self.name = name
-        self.file = file
-        self.line = line
-        self.column = column
-        self.path = path
-    }
-
     /// Returns the error to report if this secret is not set.
     ///
     /// - Parameter known: the names of the existing secrets, used to suggest a correction.

@@ -20,7 +20,7 @@ extension AllSystems {
                 hosts: hosts,
                 database: DatabaseSpec(engine: .galera),
                 edge: EdgeSpec(acme: ACMESpec()),
-                monitoring: MonitoringSpec(),
+                monitoring: MonitoringSpec.standard,
                 backup: BackupSpec(target: .directory("/mnt"))
             ),
             facts: Dictionary(uniqueKeysWithValues: facts),

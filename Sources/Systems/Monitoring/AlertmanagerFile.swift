@@ -8,7 +8,7 @@ enum AlertmanagerFile {
     static func render(_ spec: MonitoringSpec, _ secrets: [String: Secret], template: String, timezone: String? = nil)
         -> SealedText
     {
-        let notify = spec.notify ?? NotifySpec()
+        let notify = spec.notify ?? NotifySpec.withoutChannels
         var parts: [SealedText.Part] = [.text(head(notify, template: template, zone: timezone ?? "Local"))]
         for isQuiet in [false, true] { parts += receiver(notify, secrets, isQuiet: isQuiet) }
         parts += receiver(notify, secrets, isQuiet: true, isNews: true)
