@@ -97,7 +97,8 @@ extension ServiceConversion {
             let digits = text.hasPrefix("0o") ? String(text.dropFirst(2)) : text
             return Int(digits, radix: text.hasPrefix("0") ? 8 : 10)
         }
-        guard let mode = cursor.parsed("a mode such as `0440`", as: "a valid file mode", by: parse) else { return nil }
+        let written = cursor.text("a mode such as `0440`", as: "a valid file mode", where: { parse($0) != nil })
+        guard let text = written, let mode = parse(text) else { return nil }
         if !text.hasPrefix("0"), Int(text, radix: 8) != nil {
             cursor.note(
                 "`\(text)` is decimal and means the file mode 0\(String(mode, radix: 8)), as in Compose: use `0\(text)`"

@@ -43,12 +43,8 @@ extension Cursor {
         case .integer:
             return parsed("a whole number", as: "a whole number", by: { Int($0) }).map { .number(String($0)) }
         case .count:
-            return text(
-                "a whole number of 0 or more",
-                as: "a whole number of 0 or more",
-                where: { Int($0).map { $0 >= 0 } == true }
-            )
-            .flatMap { Int($0) }.map { .number(String($0)) }
+            return number("a whole number of 0 or more", as: "a whole number of 0 or more", in: 0...Int.max)
+                .map { .number(String($0)) }
         case .number:
             return text("a number", as: "a number", where: { Self.isNumber($0) }).map(YAMLValue.number)
         case .numberText: return value(.number)?.text.map(YAMLValue.text)
@@ -61,9 +57,8 @@ extension Cursor {
             )
             .map(YAMLValue.text)
         case .size:
-            return text("a size such as `64M`", as: "a size", where: { ByteCount.parse($0) != nil }).map(
-                YAMLValue.text
-            )
+            return text("a size such as `64M`", as: "a size", where: { ByteCount.parse($0) != nil })
+                .map(YAMLValue.text)
         case .oneOf(let choices): return choice(choices).map(YAMLValue.text)
         case .anyCaseOf(let choices): return choice(inAnyCase: choices).map(YAMLValue.text)
         case .list(let shape): return list("a list")?.compactMap { $0.value(shape) }.asList
