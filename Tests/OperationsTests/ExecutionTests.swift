@@ -146,7 +146,7 @@ struct JoiningStep: ClusterStep {
         on hosts: FakeHosts,
         stopping: @escaping @Sendable () -> Bool = { false }
     ) async -> [Failure] {
-        await Execution(survey, hosts: hosts, time: stopwatch(), stopping: stopping) { _ in }.run()
+        await Execution(survey: survey, hosts: hosts, time: stopwatch(), isStopping: stopping) { _ in }.run()
     }
 
     private struct Cleanup: CleanupStep {
@@ -164,7 +164,7 @@ struct JoiningStep: ClusterStep {
     @Test func `a cleanup step is left until after the rest of the plan`() async {
         let step = Cleanup()
         let hosts = FakeHosts(["a"])
-        let execution = Execution(Self.survey([.step(system: RouterSystem.name, step)]), hosts: hosts) { _ in }
+        let execution = Execution(survey: Self.survey([.step(system: RouterSystem.name, step)]), hosts: hosts) { _ in }
         #expect(await execution.run().isEmpty)
         #expect(await step.observe(hosts).isEmpty)
         #expect(await execution.cleanUp().isEmpty)

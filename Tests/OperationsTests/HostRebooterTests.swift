@@ -19,7 +19,7 @@ import Testing
         upgrades: Bool = false,
         time: Stopwatch = ExecutionTests.stopwatch()
     ) async throws {
-        let rebooter = HostRebooter("b", hasCeph: false, upgrades: upgrades, time: time) { look in
+        let rebooter = HostRebooter(host: "b", hasCeph: false, upgrades: upgrades, time: time) { look in
             try await look(estate)
         }
         try await rebooter.run(timeout: .seconds(20), followsServices: true, permit: { _ in }) { estate.say($0) }

@@ -111,7 +111,7 @@ import Testing
         let estate = FakeEstate()
         let (fourth, signal) = AsyncStream<Void>.makeStream()
         let gate = Task<Void, Never> { for await _ in fourth {} }
-        let execution = Execution(survey, hosts: estate, stopping: { estate.said.count >= 4 }) { event in
+        let execution = Execution(survey: survey, hosts: estate, isStopping: { estate.said.count >= 4 }) { event in
             guard case .started(let step) = event else { return }
             estate.say(step.resource.name)
             if estate.said.count >= 4 { signal.finish() }

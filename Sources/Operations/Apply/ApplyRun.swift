@@ -165,7 +165,9 @@ struct ApplyRun: Workflow {
             await show(.planned(survey.plan.steps))
             let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
             let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
-            let execution = Execution(survey, hosts: hosts, stopping: { interrupts.stopping }) { await show($0) }
+            let execution = Execution(survey: survey, hosts: hosts, isStopping: { interrupts.stopping }) {
+                await show($0)
+            }
             let failures = await execution.run()
             guard failures.isEmpty, !interrupts.stopping else { return failures }
             interrupts.watch()

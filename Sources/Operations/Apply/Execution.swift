@@ -4,27 +4,13 @@ import Systems
 /// Executes a plan. Hosts work in parallel, but engines such as Docker restart on one host at a time. After a failure,
 /// unaffected steps still run.
 package struct Execution: Sendable {
-    private let survey: Survey
-    private let hosts: any HostAccess
-    private let sink: ProgressSink
+    let survey: Survey
+    let hosts: any HostAccess
+    var time = Stopwatch()
     /// Returns true once the operator has pressed Ctrl-C. Running steps then finish, and no new ones start.
-    private let isStopping: @Sendable () -> Bool
+    var isStopping: @Sendable () -> Bool = { false }
+    let sink: ProgressSink
     private let turnstile = Turnstile()
-    private let time: Stopwatch
-
-    package init(
-        _ survey: Survey,
-        hosts: any HostAccess,
-        time: Stopwatch = Stopwatch(),
-        stopping isStopping: @escaping @Sendable () -> Bool = { false },
-        sink: @escaping ProgressSink
-    ) {
-        self.survey = survey
-        self.hosts = hosts
-        self.time = time
-        self.sink = sink
-        self.isStopping = isStopping
-    }
 
     /// Executes the plan and returns all failures, or an empty array on success.
     package func run() async -> [Failure] {
@@ -71,15 +57,12 @@ package struct Execution: Sendable {
     }
 
     private func perform(_ steps: [Plan.Step], items: [String: [Item]]) async -> [Failure] {
-        let hosts = Dictionary(grouping: steps) { $0.host ?? "" }
-        return await withTaskGroup(of: Failure?.self) { group in
-            for (host, steps) in hosts where self.hosts.reachable.contains(host) {
-                group.addTask { await perform(steps, items: items[host] ?? [], on: host) }
-            }
-            var failures: [Failure] = []
-            for await failure in group { if let failure { failures.append(failure) } }
-            return failures.sorted { ($0.host ?? "") < ($1.host ?? "") }
+        let byHost: [String: [Plan.Step]] = Dictionary(grouping: steps) { $0.host ?? "" }
+        let reachable: [String] = byHost.keys.filter { hosts.reachable.contains($0) }.sorted()
+        let failures: [Failure?] = await reachable.mapInParallel { host in
+            await perform(byHost[host] ?? [], items: items[host] ?? [], on: host)
         }
+        return failures.compactMap { $0 }
     }
 
     /// Runs one host's steps in order. It stops at the first failure, because later steps may depend on earlier ones.

@@ -65,10 +65,8 @@ struct StepRunner: Sendable {
             let together = first.host == nil ? rest.prefix(1) : rest.prefix { $0.host != nil }
             rest = rest.dropFirst(together.count)
             let hosts = Dictionary(grouping: together) { $0.host ?? "" }
-            let failures = await withTaskGroup(of: Failure?.self) { group in
-                for actions in hosts.values { group.addTask { await inOrder(actions, state, step) } }
-                return await group.reduce(into: [Failure]()) { all, failure in if let failure { all.append(failure) } }
-            }
+            let outcomes: [Failure?] = await Array(hosts.values).mapInParallel { await inOrder($0, state, step) }
+            let failures: [Failure] = outcomes.compactMap { $0 }
             guard failures.isEmpty else { return failures.sorted { ($0.host ?? "") < ($1.host ?? "") } }
         }
         return []

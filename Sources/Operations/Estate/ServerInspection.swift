@@ -69,11 +69,8 @@ struct ServerInspection: Sendable {
         _ items: [Item],
         _ query: @escaping @Sendable (Item) async throws -> Value
     ) async throws -> [Value] {
-        let results = await withTaskGroup(of: (Int, Result<Value, any Error>).self) { group in
-            for (index, item) in items.enumerated() {
-                group.addTask { (index, await Result.of { try await query(item) }) }
-            }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
+        let results: [Result<Value, any Error>] = await items.mapInParallel { item in
+            await Result.of { try await query(item) }
         }
         let failures: [Failure] = results.compactMap {
             if case .failure(let error) = $0 { Failure.of(error) } else { nil }

@@ -31,28 +31,12 @@ package struct HostRebooter: Sendable {
     /// excludes a crash loop, in which it works only briefly.
     private static let steadyWork = Duration.seconds(30)
 
-    private let host: String
-    private let hasCeph: Bool
-    private let upgrades: Bool
-    private let time: Stopwatch
-    private let connect: Connect
-
-    /// Prepares the reboot or upgrade of one host.
-    ///
-    /// - Parameter upgrades: whether to upgrade the host's packages, and reboot only if they require it.
-    package init(
-        _ host: String,
-        hasCeph: Bool,
-        upgrades: Bool,
-        time: Stopwatch = Stopwatch(),
-        connect: @escaping Connect
-    ) {
-        self.host = host
-        self.hasCeph = hasCeph
-        self.upgrades = upgrades
-        self.time = time
-        self.connect = connect
-    }
+    let host: String
+    let hasCeph: Bool
+    /// Whether to upgrade the host's packages, and reboot only if they require it.
+    let upgrades: Bool
+    var time = Stopwatch()
+    let connect: Connect
 
     /// Runs the reboot or upgrade until the host is back in service.
     ///

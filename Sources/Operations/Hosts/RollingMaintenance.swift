@@ -47,7 +47,7 @@ package struct RollingMaintenance: Workflow {
         let isAlone = estate.hosts.count == 1
         try await change(name, by: "trivet host \(upgrades ? "upgrade" : "reboot")", in: estate) { sessions in
             let hasCeph = estate.storage.engine == .ceph
-            let rebooter = HostRebooter(name, hasCeph: hasCeph, upgrades: upgrades) { look in
+            let rebooter = HostRebooter(host: name, hasCeph: hasCeph, upgrades: upgrades) { look in
                 try await connections.withAll([host]) { own in
                     try await look(
                         ReconnectedHost(name: name, connection: own.reconnecting, hosts: sessions.reconnecting)

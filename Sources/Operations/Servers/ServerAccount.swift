@@ -71,7 +71,7 @@ package struct ServerAccount: Workflow {
                 if let why { context.dialogue.say("Hetzner: \(why); waiting \(seconds) s") }
                 try await context.time.sleep(.seconds(seconds))
             }
-            cloud = HetznerCloud(client, estate: estate.name, spec: spec)
+            cloud = HetznerCloud(client: client, estate: estate.name, spec: spec)
         }
     }
 
@@ -116,17 +116,13 @@ package struct ServerAccount: Workflow {
     /// Provisions the servers in parallel. One failure does not stop the others.
     func provide(_ requests: [ProvisioningRequest]) async throws {
         let keys = try await operatorKeys()
-        let failures = await withTaskGroup(of: Failure?.self) { group in
-            for request in requests {
-                group.addTask {
-                    do { try await provide(request, keys: keys) } catch {
-                        return Failure.of(error, while: "provisioning").on(request.host ?? request.name)
-                    }
-                    return nil
-                }
+        let outcomes = await requests.mapInParallel { (request: ProvisioningRequest) -> Failure? in
+            do { try await provide(request, keys: keys) } catch {
+                return Failure.of(error, while: "provisioning").on(request.host ?? request.name)
             }
-            return await group.reduce(into: [Failure]()) { if let failure = $1 { $0.append(failure) } }
+            return nil
         }
+        let failures: [Failure] = outcomes.compactMap { $0 }
         guard failures.isEmpty else { throw Failures(all: failures) }
     }
 

@@ -1,6 +1,6 @@
-package import Engines
+import Engines
 import Escaping
-package import Estate
+import Estate
 import Planning
 package import Systems
 
@@ -9,12 +9,6 @@ package struct HetznerCloud: Cloud {
     let client: Hetzner.Client
     let estate: String
     let spec: CloudSpec
-
-    package init(_ client: Hetzner.Client, estate: String, spec: CloudSpec) {
-        self.client = client
-        self.estate = estate
-        self.spec = spec
-    }
 
     package func provide(_ request: ProvisioningRequest) async throws -> CloudServer {
         try await withRetries("provisioning \(request.name)") {

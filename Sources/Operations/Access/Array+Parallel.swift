@@ -1,0 +1,11 @@
+extension Array where Element: Sendable {
+    /// Transforms all elements at the same time, and returns the results in the order of the elements.
+    func mapInParallel<Value: Sendable>(_ transform: @escaping @Sendable (Element) async -> Value) async -> [Value] {
+        await withTaskGroup(of: (Int, Value).self, returning: [Value].self) { group in
+            for (index, element) in enumerated() { group.addTask { (index, await transform(element)) } }
+            var results: [(Int, Value)] = []
+            for await result in group { results.append(result) }
+            return results.sorted { $0.0 < $1.0 }.map { $0.1 }
+        }
+    }
+}
