@@ -3,15 +3,8 @@ import Planning
 
 extension Estate {
     /// Returns the host with this name, or throws an error for the operator if there is none.
-    package func chosen(_ name: String) throws -> Host {
-        guard let host = host(named: name) else {
-            throw Failure.unknown("the estate has no host", [name], among: hosts.map(\.name))
-        }
-        return host
-    }
-}
+    package func chosen(_ name: String) throws -> Host { try chosen([name])[0] }
 
-extension Estate {
     /// Returns the named hosts in the estate's order, or all hosts if `names` is empty.
     func chosen(_ names: [String]) throws -> [Host] {
         let unknown = names.filter { host(named: $0) == nil }

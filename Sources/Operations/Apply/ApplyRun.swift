@@ -7,13 +7,6 @@ import Workspace
 /// Runs an apply: it plans, asks for confirmation, locks the hosts, executes the plan, waits for rollouts and records
 /// the result. No host is locked while the prompt is open.
 struct ApplyRun: Workflow {
-    enum Confirmation: Sendable {
-        case yes
-        /// The operator must confirm by typing this host name, because the plan makes a permanent removal that affects
-        /// the host.
-        case name(String)
-    }
-
     let context: OperationContext
     var intent: Design
     var sessions: any OpenHosts
@@ -21,7 +14,8 @@ struct ApplyRun: Workflow {
     var timeout: Int
     /// Whether one reachable host is enough for this run, so that unreachable hosts do not count as failures.
     var needsOnlyOneHost = false
-    var confirmation = Confirmation.yes
+    /// The host name that the operator must type to confirm, because the plan removes something of it permanently.
+    var nameToConfirm: String?
     /// Whether the plan may remove what other checkouts have added, without a separate confirmation.
     var allowsRemovals = false
     /// Inspects the plan before it is shown, and throws to reject it.
@@ -141,20 +135,11 @@ struct ApplyRun: Workflow {
     }
 
     private func ask() throws {
-        guard !dialogue.assumeYes else { return }
-        guard dialogue.isInteractive else {
-            throw Failure(
-                .declined,
-                "nothing was changed: cannot ask for confirmation without a terminal",
-                next: "add --yes"
-            )
+        guard let name = nameToConfirm, dialogue.isInteractive else {
+            return try dialogue.agree("Apply this plan?", otherwise: "nothing was changed")
         }
-        let isAgreed =
-            switch confirmation {
-            case .yes: dialogue.confirm("Apply this plan?")
-            case .name(let name): dialogue.ask("Type the host's name, \(name), to apply this plan:") == name
-            }
-        guard isAgreed else { throw Failure(.declined, "nothing was changed") }
+        let typed = dialogue.ask("Type the host's name, \(name), to apply this plan:")
+        guard typed == name else { throw Failure(.declined, "nothing was changed") }
     }
 
     /// - Returns: the failures, and a sentence for each route that does not work yet.

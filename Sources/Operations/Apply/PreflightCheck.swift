@@ -9,9 +9,7 @@ enum PreflightCheck {
         -> [Failure]
     {
         let found = await hosts.each { name -> [Failure] in
-            let items = blueprint.stages.flatMap { stage -> [Item] in
-                if case .hosts(let all) = stage { all[name] ?? [] } else { [] }
-            }
+            let items = blueprint.items(on: name)
             guard let host = design.estate.host(named: name),
                 let preflight = Preflight(host, plan: plan, items: items, design: design), preflight.isNeeded
             else { return [] }

@@ -74,7 +74,7 @@ package struct HostReplacementWorkflow: Workflow {
         var intent = intent
         intent.selection.allowsLowMemory = true
         var run = ApplyRun(context: context, intent: intent, sessions: sessions, timeout: timeout)
-        run.confirmation = .name(name)
+        run.nameToConfirm = name
         run.review = { plan in
             guard remains.isEmpty, replacement.isDone(plan) else { return }
             throw replacement.isAlive

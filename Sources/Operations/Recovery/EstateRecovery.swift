@@ -82,12 +82,10 @@ package struct EstateRecovery {
         let restores = BackupRestoring.everything(
             BackupRestoring.newest(among: backups),
             among: backups,
-            every: declared(in: estate)?.backup?.every ?? 0
+            every: estateFile(in: estate)?.estate.backup?.every ?? 0
         )
         return Set(restores.map(\.item.withoutHost)).filter { $0.kind != .certificates }.sorted()
     }
-
-    private func declared(in recovered: RecoveredEstate) -> Estate? { estateFile(in: recovered)?.estate }
 
     private func estateFile(in recovered: RecoveredEstate) -> (name: String, estate: Estate)? {
         // The estate file has another name if the operator used `--estate FILE`.
@@ -147,7 +145,7 @@ package struct EstateRecovery {
 
     private func accessChange(for recovered: RecoveredEstate, in session: RecoverySession) throws -> BackupAccessChange
     {
-        guard let estate = declared(in: recovered) else {
+        guard let estate = estateFile(in: recovered)?.estate else {
             throw Failure(.invalid, "the backup contains no valid estate file", next: "run `trivet check` in \(into)")
         }
         return BackupAccessChange(

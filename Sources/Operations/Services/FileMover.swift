@@ -28,13 +28,7 @@ struct FileMover: Sendable {
         if !paths.isEmpty {
             try await hosts.run(HostFiles.create(paths), on: host, "cannot create the missing directories", next: again)
         }
-        for command in move.commands {
-            let result = try await manager.change(command)
-            guard result.succeeded else {
-                let cause = Failure.tail(result.errors)
-                throw Failure(.refused, "Swarm refused the move", host: manager.host, words: cause, next: again)
-            }
-        }
+        for command in move.commands { try await manager.move(by: command, next: again) }
         func unfinished(_ kind: Failure.Kind, _ remainder: String) -> Failure {
             Failure(kind, "\(service) has moved, and is still waiting for \(remainder)", next: "trivet ps --all")
         }

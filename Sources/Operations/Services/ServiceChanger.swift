@@ -90,19 +90,7 @@ package struct ServiceChanger: Sendable {
     {
         let move = try GroupMove(group, to: host, in: try await manager.snapshot())
         await report("all tasks of \(group.title) move together, because they share a volume")
-        if let command = move.command {
-            let result = try await manager.change(command)
-            guard result.succeeded else {
-                let cause = Failure.tail(result.errors)
-                throw Failure(
-                    .refused,
-                    "Swarm refused the move",
-                    host: manager.host,
-                    words: cause,
-                    next: "trivet status"
-                )
-            }
-        }
+        if let command = move.command { try await manager.move(by: command, next: "trivet status") }
         var starts = SlowStarts()
         try await time.poll(within: timeout, every: .milliseconds(700), telling: { await report("waiting for \($0)") })
         {

@@ -45,6 +45,13 @@ package final class SwarmManager: Sendable {
         try await hosts.changeSwarm(command, on: host)
     }
 
+    /// Sends a command that moves services, and throws if Swarm refuses it.
+    func move(by command: Command, next: String) async throws {
+        let result = try await change(command)
+        guard !result.succeeded else { return }
+        throw Failure(.refused, "Swarm refused the move", host: host, words: Failure.tail(result.errors), next: next)
+    }
+
     private func replace(after failure: Failure) async throws {
         guard let next = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else { throw failure }
         current.withLock { $0 = next }
