@@ -49,10 +49,8 @@ struct BackupStatusCommand: AsyncParsableCommand {
         let client = try BackupClient(estate.context())
         let backups = try await client.report()
         let ranges = await client.restoreRanges(in: backups)
-        switch format {
-        case .json: try Listing.json(BackupReport(backups, ranges: ranges, now: Date()))
-        case .text: print(BackupText.render(backups, ranges: ranges, now: Date()))
-        }
+        let report = BackupReport(backups, ranges: ranges, now: Date())
+        try Listing.print(report, as: format, text: BackupText.render(backups, ranges: ranges, now: Date()))
         if !backups.problems(now: Date()).isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }

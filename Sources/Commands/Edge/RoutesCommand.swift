@@ -67,10 +67,7 @@ struct RoutesCommand: AsyncParsableCommand {
             spec.edge.cloudflare == nil ? [] : try await client.get(TunnelAPI.estate)
         let known = try await edges
         let reports = routes.map { RouteReport($0, of: spec, edges: known, tunnels: tunnels, look: looks[$0.host]) }
-        switch format {
-        case .json: try Listing.json(reports)
-        case .text: print(Self.text(reports))
-        }
+        try Listing.print(reports, as: format, text: Self.text(reports))
         if reports.contains(where: { !$0.problems.isEmpty }) { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 

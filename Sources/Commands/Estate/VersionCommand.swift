@@ -20,10 +20,7 @@ struct VersionCommand: ParsableCommand {
 
     func run() throws {
         let report = VersionReport()
-        switch format {
-        case .json: try Listing.json(report)
-        case .text: print(report.text)
-        }
+        try Listing.print(report, as: format, text: report.text)
     }
 }
 

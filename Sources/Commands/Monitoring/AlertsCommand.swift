@@ -47,10 +47,7 @@ struct AlertsListCommand: AsyncParsableCommand {
     func run() async throws {
         let client = EstateClient(try estate.context())
         let report = try await client.get(MonitoringAPI.alerts)
-        switch format {
-        case .json: try Listing.json(report)
-        case .text: print(AlertsText.render(report, now: Date()))
-        }
+        try Listing.print(report, as: format, text: AlertsText.render(report, now: Date()))
         if report.alerts.contains(where: { $0.severity == "critical" && $0.quiet == nil }) {
             throw SilentExit(status: ExitCode.failed.rawValue)
         }

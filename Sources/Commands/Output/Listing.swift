@@ -21,6 +21,12 @@ enum Listing {
         }
     }
 
+    /// Prints a report as JSON or as its text.
+    static func print(_ report: some Encodable, as format: OutputFormat, text: @autoclosure () throws -> String) throws
+    {
+        if format == .json { try json(report) } else { Commands.print(try text()) }
+    }
+
     static var encoder: JSONEncoder {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

@@ -26,10 +26,7 @@ struct StorageCommand: AsyncParsableCommand {
         let context = try estate.context()
         let workspace = context.workspace
         let report = try await EstateClient(context).get(StorageAPI.estate)
-        switch format {
-        case .json: try Listing.json(report)
-        case .text: print(StorageText.render(report, estate: try workspace.draft().name))
-        }
+        try Listing.print(report, as: format, text: StorageText.render(report, estate: workspace.draft().name))
         if !report.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }

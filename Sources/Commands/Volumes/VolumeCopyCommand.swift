@@ -32,10 +32,7 @@ struct VolumeCopyCommand: AsyncParsableCommand {
     var from: String?
     @Option(help: ArgumentHelp("Copy from a plain Docker volume, given as HOST:NAME.", valueName: "source"))
     var fromVolume: String?
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
     @Flag(help: "Also delete the files that only the volume has.") var exact = false
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
@@ -45,7 +42,7 @@ struct VolumeCopyCommand: AsyncParsableCommand {
             name: name,
             from: from,
             fromVolume: fromVolume,
-            host: host,
+            host: place.host,
             isExact: exact
         ).run()
     }

@@ -21,14 +21,11 @@ struct VolumeDownloadCommand: AsyncParsableCommand {
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
     @Argument(help: "The file or directory, relative to the top of the volume.") var path: String
     @Argument(help: "The destination on this machine.", completion: .file()) var destination: String = "."
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
     @Flag(name: [.customShort("y"), .long], help: "Replace existing files without asking.") var yes = false
 
     func run() async throws {
-        try await VolumeFileCopy(estate.context(assumeYes: yes), volume: name, host: host).download(
+        try await VolumeFileCopy(estate.context(assumeYes: yes), volume: name, host: place.host).download(
             path,
             to: destination
         )

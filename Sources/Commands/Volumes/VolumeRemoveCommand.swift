@@ -18,14 +18,11 @@ struct VolumeRemoveCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
-        try await VolumeClient(estate.context(assumeYes: yes)).remove(name, host: host)
+        try await VolumeClient(estate.context(assumeYes: yes)).remove(name, host: place.host)
     }
 }
 
@@ -51,12 +48,9 @@ struct VolumeRestoreCommand: AsyncParsableCommand {
             valueName: "time"
         )
     ) var removed: String?
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
 
     func run() async throws {
-        try await VolumeClient(estate.context()).restore(name, removed: removed, host: host)
+        try await VolumeClient(estate.context()).restore(name, removed: removed, host: place.host)
     }
 }

@@ -17,18 +17,12 @@ struct VolumeShowCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
     @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
-        let volume = try await VolumeClient(estate.context()).find(name, host: host)
-        switch format {
-        case .json: try Listing.json(volume)
-        case .text: print(Listing.table(Self.rows(volume)))
-        }
+        let volume = try await VolumeClient(estate.context()).find(name, host: place.host)
+        try Listing.print(volume, as: format, text: Listing.table(Self.rows(volume)))
     }
 
     static func rows(_ volume: VolumeStatus) -> [[String]] {

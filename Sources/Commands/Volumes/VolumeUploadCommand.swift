@@ -24,14 +24,11 @@ struct VolumeUploadCommand: AsyncParsableCommand {
     @Argument(help: "The destination, relative to the top of the volume.") var path: String = "."
     @Option(help: ArgumentHelp("Give the files to this numeric owner, as UID or UID:GID.", valueName: "id"))
     var owner: String?
-    @Option(
-        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
-        completion: .estate(.hosts)
-    ) var host: String?
+    @OptionGroup var place: VolumeHostOption
     @Flag(name: [.customShort("y"), .long], help: "Replace existing files without asking.") var yes = false
 
     func run() async throws {
-        try await VolumeFileCopy(estate.context(assumeYes: yes), volume: name, host: host)
+        try await VolumeFileCopy(estate.context(assumeYes: yes), volume: name, host: place.host)
             .upload(source, to: path, owner: owner)
     }
 }
