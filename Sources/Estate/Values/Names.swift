@@ -28,24 +28,18 @@ package enum Names {
 
     /// Whether the text is a valid name for a Compose service, volume, network, config or secret.
     static func isCompose(_ text: String) -> Bool {
-        guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
-        return text.utf8.count <= 63 && text.utf8.allSatisfy(isNameByte)
+        isWord(text, with: "-_.", upTo: 63)
     }
 
     /// Whether the text is a valid service or network name. Swarm prefixes it with the stack's name and uses the result
     /// as a DNS label.
     static func isService(_ text: String, in stack: String) -> Bool {
-        guard let first = text.utf8.first, let last = text.utf8.last, isAlphanumeric(first), isAlphanumeric(last) else {
-            return false
-        }
-        return stack.utf8.count + 1 + text.utf8.count <= 63
-            && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == dash || $0 == underscore }
+        isWord(text, with: "-_", upTo: 62 - stack.utf8.count) && text.utf8.last?.isAlphanumeric == true
     }
 
     /// Whether the text is valid both as a Docker volume name and as a directory name.
     package static func isVolume(_ text: String) -> Bool {
-        guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
-        return (2...128).contains(text.utf8.count) && text.utf8.allSatisfy(isNameByte)
+        text.utf8.count >= 2 && isWord(text, with: "-_.", upTo: 128)
     }
 
     /// Whether the text is an absolute path under `/dev` without empty, `.` or `..` components.
@@ -61,24 +55,20 @@ package enum Names {
     }
 
     package static func isSecret(_ text: String) -> Bool {
-        guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
-        return text.utf8.count <= 64 && text.utf8.allSatisfy(isNameByte)
+        isWord(text, with: "-_.", upTo: 64)
     }
 
     /// Whether the text is a valid database name. It must not name a system database, and must be safe as a directory
     /// name and unquoted in a shell.
     package static func isDatabase(_ text: String) -> Bool {
-        guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         let own = ["mysql", "information_schema", "performance_schema", "sys"]
-        return text.utf8.count <= 64 && !own.contains(text.lowercased())
-            && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == dash || $0 == underscore }
+        return isWord(text, with: "-_", upTo: 64) && !own.contains(text.lowercased())
     }
 
     /// Whether the text is a valid database user name. System accounts and the `public` role are reserved.
     static func isDatabaseUser(_ text: String) -> Bool {
-        guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         let own = ["root", "mysql", "mariadb.sys", "public", "debian-sys-maint", "trivet", "prometheus"]
-        return text.utf8.count <= 64 && !own.contains(text.lowercased()) && text.utf8.allSatisfy(isNameByte)
+        return isWord(text, with: "-_.", upTo: 64) && !own.contains(text.lowercased())
     }
 
     /// Whether a file at this path would make its directory a Git repository or a Trivet estate. Such a file is
@@ -121,6 +111,12 @@ package enum Names {
     package static func port(_ text: String) -> Int? {
         guard text.utf8.allSatisfy(isDigit), let port = Int(text), (1...65535).contains(port) else { return nil }
         return port
+    }
+
+    /// Whether a name starts with a letter or digit, and contains only those and the given punctuation.
+    private static func isWord(_ text: String, with punctuation: String, upTo length: Int) -> Bool {
+        text.utf8.first?.isAlphanumeric == true && text.utf8.count <= length
+            && text.utf8.allSatisfy { $0.isAlphanumeric || punctuation.utf8.contains($0) }
     }
 
     private static let dash = UInt8(ascii: "-")
