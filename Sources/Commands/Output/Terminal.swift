@@ -110,8 +110,8 @@ enum Paint: String, CaseIterable {
     /// All ANSI style codes that Trivet prints, including the reset code.
     static let codes = allCases.map(\.rawValue) + ["0"]
 
-    func callAsFunction(_ text: String, on descriptor: Int32 = 1) -> String {
-        guard Self.wanted, isatty(descriptor) == 1 else { return text }
+    func callAsFunction(_ text: String) -> String {
+        guard Self.wanted, isatty(STDOUT_FILENO) == 1 else { return text }
         return "\u{1b}[\(rawValue)m\(text)\u{1b}[0m"
     }
 }

@@ -14,9 +14,9 @@ extension ServiceConversion {
         processorQuota(mapping)
     }
 
-    private func oneOrMore(_ cursor: Cursor?) -> [Cursor] {
+    func oneOrMore(_ cursor: Cursor?, _ example: String = "a list") -> [Cursor] {
         guard let cursor else { return [] }
-        return cursor.isList ? cursor.list("a list") ?? [] : [cursor]
+        return cursor.isList ? cursor.list(example) ?? [] : [cursor]
     }
 
     /// Reads words of printable ASCII characters. This also excludes secrets, which are filled in only in the YAML.

@@ -48,15 +48,13 @@ extension ServiceConversion {
 
     /// Notes entries such as `- TZ="Europe/Stockholm"`, where the quotes become part of the value.
     private func noteLiteralQuotes(_ cursor: Cursor) {
-        guard case .list(let items) = cursor.node.content else { return }
-        for (index, item) in items.enumerated() {
-            guard let text = item.text, let cut = text.firstIndex(of: "=") else { continue }
+        for item in cursor.items {
+            guard let text = item.node.text, let cut = text.firstIndex(of: "=") else { continue }
             let value = text[text.index(after: cut)...]
             guard value.count > 1, let quote = value.first, quote == value.last, "\"'".contains(quote) else { continue }
-            Cursor(node: item, path: "\(cursor.path)[\(index)]", faults: cursor.faults)
-                .note(
-                    "the quotes are part of the value of `\(text[..<cut])`, as in Compose: remove them if that is not intended"
-                )
+            item.note(
+                "the quotes are part of the value of `\(text[..<cut])`, as in Compose: remove them if that is not intended"
+            )
         }
     }
 
@@ -68,9 +66,7 @@ extension ServiceConversion {
     }
 
     private func environmentFiles(_ cursor: Cursor?) -> [NamedFile] {
-        guard let cursor else { return [] }
-        let items = cursor.isList ? cursor.list("a list of files") ?? [] : [cursor]
-        return items.compactMap { item in
+        oneOrMore(cursor, "a list of files").compactMap { item in
             guard item.isMapping else {
                 return item.text("a path such as `app.env`").map { NamedFile(path: $0, cursor: item) }
             }

@@ -8,11 +8,8 @@ extension ServiceConversion {
         for item in mapping["volumes"]?.list("a list such as `- data:/var/lib/data`") ?? [] {
             if let mount = item.isMapping ? longVolume(item) : shortVolume(item) { mounts.append(mount) }
         }
-        if let cursor = mapping["tmpfs"] {
-            let items = cursor.isList ? cursor.list("a list of directories") ?? [] : [cursor]
-            let converted: [YAMLValue] = items.compactMap { temporary($0) }
-            mounts += converted
-        }
+        let converted: [YAMLValue] = oneOrMore(mapping["tmpfs"], "a list of directories").compactMap { temporary($0) }
+        mounts += converted
         guard let size = mapping["shm_size"], let text = size.value(.size)?.text, let bytes = ByteCount.parse(text)
         else {
             return

@@ -48,15 +48,14 @@ extension ServiceConversion {
                 "remove `ports`, or `network_mode: host`"
             )
         }
-        guard let hosts = hostCount, let replicas, replicas > hosts, let first = published.first else { return }
-        let limit = "\(stack.estate.hosts.count) host\(stack.estate.hosts.count == 1 ? "" : "s")"
+        let hosts = stack.estate.hosts.count
+        guard hosts > 0, let replicas, replicas > hosts, let first = published.first else { return }
+        let limit = "\(hosts) host\(hosts == 1 ? "" : "s")"
         first.cursor.fault(
             "\(replicas) replicas cannot all publish port \(first.published) on \(limit)",
             "use a route instead of a fixed port, or at most \(hosts) replica\(hosts == 1 ? "" : "s")"
         )
     }
-
-    private var hostCount: Int? { stack.estate.hosts.isEmpty ? nil : stack.estate.hosts.count }
 
     /// Publishes each container port that a route or metrics endpoint needs on a random host port, unless it is already
     /// published.

@@ -106,24 +106,15 @@ extension StackConversion {
 
     private func noteAdoption(_ mapping: MappingCursor, of name: String, isNew: Bool) {
         let made = isNew ? "converted to `driver: \(Self.driver)`: " : ""
+        let text: String
         switch estate.storage.engine {
         case .directory where estate.hosts.count > 1:
-            let text = "without Ceph, this volume stays on one host, and its services stay with it"
-            faults.note(made + text, path: mapping.path, at: mapping.position)
-        case .directory where isNew:
-            faults.note(
-                made + "the volume is stored in `/srv/trivet/volumes/\(name)`",
-                path: mapping.path,
-                at: mapping.position
-            )
-        case .ceph where isNew:
-            faults.note(
-                made + "the volume's data follows the service from host to host",
-                path: mapping.path,
-                at: mapping.position
-            )
-        case .ceph, .directory: break
+            text = "without Ceph, this volume stays on one host, and its services stay with it"
+        case .directory where isNew: text = "the volume is stored in `/srv/trivet/volumes/\(name)`"
+        case .ceph where isNew: text = "the volume's data follows the service from host to host"
+        case .ceph, .directory: return
         }
+        faults.note(made + text, path: mapping.path, at: mapping.position)
     }
 
     /// Notes that snapshots and quotas wait for Ceph. They are no error, because the same file grows to three hosts.

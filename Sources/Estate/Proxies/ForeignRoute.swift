@@ -72,7 +72,7 @@ package struct ForeignRoute: Sendable, Hashable {
         let isName = name.utf8.first?.isAlphanumeric == true && Self.consists(name, ofAlphanumericsAnd: "-")
         let isLiteral = value.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f } && !value.containsBytes("{")
         // A rule for caches would conflict with a login that the route gets later.
-        let isReserved = Self.framingHeaders.contains(name) || name.hasByteSuffix("cache-control")
+        let isReserved = RouteOptionsReader.framingHeaders.contains(name) || name.hasByteSuffix("cache-control")
         guard isName, isLiteral, !isReserved else { return omit(header) }
         var headers = options.headers ?? [:]
         var removed: [String] = (options.removedHeaders ?? []).filter { $0 != name }
@@ -113,9 +113,6 @@ package struct ForeignRoute: Sendable, Hashable {
         text.utf8.allSatisfy { $0.isAlphanumeric || others.utf8.contains($0) }
     }
 
-    private static let framingHeaders: Set<String> = [
-        "connection", "content-length", "content-encoding", "transfer-encoding", "upgrade", "keep-alive", "trailer",
-    ]
     private static let connectionHeaders: Set<String> = [
         "host", "connection", "upgrade", "proxy", "x-real-ip", "x-scheme", "x-forwarded-for", "x-forwarded-host",
         "x-forwarded-port", "x-forwarded-prefix", "x-forwarded-proto", "x-forwarded-ssl", "x-forwarded-protocol",

@@ -20,9 +20,7 @@ package struct ProxyDirective {
     package func has(_ wanted: String) -> Bool { name == wanted || children.contains { $0.has(wanted) } }
 
     /// Splits text at white space outside double quotes, and drops a comment.
-    ///
-    /// - Parameter punctuation: the characters that are words of their own.
-    package static func split(_ line: String, punctuation: String = "") -> [String] {
+    package static func split(_ line: String) -> [String] {
         var words: [[UInt8]] = [[]]
         var isQuoted = false
         for byte in line.utf8 {
@@ -30,8 +28,6 @@ package struct ProxyDirective {
                 isQuoted.toggle()
             } else if !isQuoted, byte <= 0x20 {
                 words.append([])
-            } else if !isQuoted, punctuation.utf8.contains(byte) {
-                words += [[byte], []]
             } else if !isQuoted, byte == UInt8(ascii: "#"), words[words.count - 1].isEmpty {
                 break
             } else {
@@ -41,12 +37,12 @@ package struct ProxyDirective {
         return words.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// Parses a configuration file. Returns nil if its braces do not match.
-    package static func parse(_ text: String, isCaddyfile: Bool) -> [ProxyDirective]? {
+    /// Parses a Caddyfile. Returns nil if its braces do not match.
+    package static func parse(_ text: String) -> [ProxyDirective]? {
         var open = [ProxyDirective(words: [])]
         var words: [String] = []
         for line in text.splitBytes(at: "\n") {
-            let tokens: [String] = isCaddyfile ? split(line) + [";"] : split(line, punctuation: "{};")
+            let tokens: [String] = split(line) + [";"]
             for token in tokens {
                 guard ["{", "}", ";"].contains(token) else {
                     words.append(token)

@@ -9,7 +9,7 @@ enum RouteOptionsReader {
     /// The seconds for which Caddy retries a request. With a shorter timeout, it would send a slow request again.
     private static let shortestTimeout = 15
     private static let longestHeader = 8192
-    private static let framingHeaders = [
+    static let framingHeaders = [
         "connection", "content-encoding", "content-length", "keep-alive", "trailer", "transfer-encoding", "upgrade",
     ]
 

@@ -33,12 +33,12 @@ package struct YAMLNode: Sendable {
     }
 
     /// Sets a key of a mapping, or removes it if `value` is nil.
-    mutating func set(_ key: String, to value: YAMLNode?, at position: Position? = nil) {
+    mutating func set(_ key: String, to value: YAMLNode?) {
         guard case .mapping(var entries) = content else { return }
         switch (entries.firstIndex { $0.key == key }, value) {
         case (let index?, let value?): entries[index].value = value
         case (let index?, nil): entries.remove(at: index)
-        case (nil, let value?): entries.append(Entry(key: key, position: position ?? value.position, value: value))
+        case (nil, let value?): entries.append(Entry(key: key, position: value.position, value: value))
         case (nil, nil): break
         }
         content = .mapping(entries)

@@ -2,15 +2,14 @@ import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
-package import Trust
+import Trust
 
 /// The public keys of a person who wants to become an operator.
 package enum OperatorIntroduction {
     /// Creates the `age` key if it is missing, and returns the command with which an operator admits both keys.
     ///
     /// - Parameter sshKey: the public key or its file. It defaults to the first that `ssh` would offer.
-    package static func command(name: String, sshKey: String?, key: OperatorKey = OperatorKey()) async throws -> String
-    {
+    package static func command(name: String, sshKey: String?) async throws -> String {
         var given = sshKey
         if given == nil { given = await usualSSHKey() }
         guard let given else {
@@ -18,6 +17,7 @@ package enum OperatorIntroduction {
             throw Failure(.invalid, "this machine has no public SSH key in its agent or in ~/.ssh", next: next)
         }
         let login = try await PublicSSHKey(given)
+        let key = OperatorKey()
         try await key.create()
         let words = [name, "--age-key", try await key.recipient(), "--ssh-key", login.text]
         return "trivet operator add " + words.map(Quote.shell).joined(separator: " ")

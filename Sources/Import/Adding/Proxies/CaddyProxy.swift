@@ -28,7 +28,7 @@ enum CaddyProxy {
         guard options["--adapter"] ?? "caddyfile" == "caddyfile" else { throw ProxyObstacle.command }
         let path = ProxySetup.resolved(options["--config"] ?? "/etc/caddy/Caddyfile", in: "/srv")
         let text = try substituting(setup.variables, in: try setup.requiredText(at: path))
-        guard let file = ProxyDirective.parse(text, isCaddyfile: true) else { throw ProxyObstacle.unreadable(path) }
+        guard let file = ProxyDirective.parse(text) else { throw ProxyObstacle.unreadable(path) }
         return try siteBlocks(in: file).map { try routes(of: $0, setup) }
     }
 

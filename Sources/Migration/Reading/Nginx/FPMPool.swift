@@ -32,14 +32,17 @@ struct FPMPool: Hashable {
             let version = path.trimmingBytePrefix("/etc/php/").bytes(before: "/fpm/pool.d/")
             guard version.utf8.allSatisfy("0123456789.".utf8.contains) else { continue }
             var index: Int?
-            for line in old.lines("file", path).map({ trimmed(withoutComment($0)) }) {
+            for line in old.lines("file", path).map({ CronLine.withoutBlanks(withoutComment($0)) }) {
                 if line.hasBytePrefix("[") {
                     // A later file can continue a pool.
                     let name = line.trimmingBytePrefix("[").bytes(before: "]")
                     index = pools.firstIndex { $0.name == name && $0.version == version } ?? pools.count
                     if index == pools.count { pools.append(FPMPool(name: name, version: version)) }
                 } else if let index, let value = line.bytes(after: "=") {
-                    let setting = Setting(key: trimmed(line.bytes(before: "=")), written: trimmed(value))
+                    let setting = Setting(
+                        key: CronLine.withoutBlanks(line.bytes(before: "=")),
+                        written: CronLine.withoutBlanks(value)
+                    )
                     pools[index].settings.append(setting)
                 }
             }
@@ -71,9 +74,5 @@ struct FPMPool: Hashable {
             return quote != nil || byte != UInt8(ascii: ";")
         }
         return String(decoding: code, as: UTF8.self)
-    }
-
-    private static func trimmed(_ text: String) -> String {
-        String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     }
 }
