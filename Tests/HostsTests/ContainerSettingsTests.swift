@@ -1,5 +1,5 @@
 import Engines
-import Estate
+@testable import Estate
 import Testing
 
 @testable import Hosts

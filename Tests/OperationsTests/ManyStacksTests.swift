@@ -1,5 +1,5 @@
 import Engines
-import Estate
+@testable import Estate
 import Planning
 import Systems
 import TestSupport

@@ -1,5 +1,5 @@
 import Escaping
-import Estate
+@testable import Estate
 import Hosts
 import Planning
 import TestSupport

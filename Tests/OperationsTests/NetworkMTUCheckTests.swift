@@ -1,4 +1,4 @@
-import Estate
+@testable import Estate
 import Testing
 
 @testable import Operations

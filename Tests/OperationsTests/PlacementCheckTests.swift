@@ -1,5 +1,5 @@
 import Engines
-import Estate
+@testable import Estate
 import FoundationEssentials
 import Planning
 import Systems

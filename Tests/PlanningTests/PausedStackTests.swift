@@ -1,4 +1,4 @@
-import Estate
+@testable import Estate
 import Planning
 import Testing
 

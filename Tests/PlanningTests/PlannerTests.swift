@@ -1,6 +1,6 @@
 import EngineTypes
 import Escaping
-import Estate
+@testable import Estate
 import FoundationEssentials
 import Planning
 import Testing

@@ -1,5 +1,5 @@
 import EngineTypes
-import Estate
+@testable import Estate
 import Planning
 import Systems
 import Testing

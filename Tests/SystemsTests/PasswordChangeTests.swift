@@ -1,4 +1,4 @@
-import Estate
+@testable import Estate
 import FoundationEssentials
 import Planning
 import RouterProtocol

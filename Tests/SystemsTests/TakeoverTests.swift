@@ -1,5 +1,5 @@
 import EngineTypes
-import Estate
+@testable import Estate
 import Foundation
 import Planning
 import Platform

@@ -1,5 +1,5 @@
 import Engines
-import Estate
+@testable import Estate
 import Foundation
 import Planning
 import Testing

@@ -4,13 +4,13 @@ package struct Stack: Codable, Sendable, Equatable {
     /// The YAML that is passed to `docker stack deploy --compose-file`.
     package var text: SealedText
     /// The config and secret files that the YAML refers to.
-    package var attachments: [Stack.Attachment]
+    package var attachments: [Stack.Attachment] = []
     /// The stack's services, sorted by name.
-    package var services: [Stack.Service]
+    package var services: [Stack.Service] = []
     /// The volumes that use Trivet's volume driver, sorted by name.
-    package var volumes: [DeployableVolume]
+    package var volumes: [DeployableVolume] = []
     /// The services' mounts of external volumes.
-    package var externalUses: [ExternalUse]
+    package var externalUses: [ExternalUse] = []
     /// The external networks, volumes, configs and secrets that the services use.
     package var externals: [ExternalPart] = []
     /// The external networks that connect services to another reverse proxy. If one does not exist, the stack creates
@@ -55,22 +55,6 @@ package struct Stack: Codable, Sendable, Equatable {
     package var isRecovered: Bool?
     /// The value of ``sharing``, which stacks from older versions lack.
     var storedSharing: StackSharing?
-
-    package init(
-        name: String,
-        text: SealedText,
-        attachments: [Stack.Attachment] = [],
-        services: [Stack.Service] = [],
-        volumes: [DeployableVolume] = [],
-        externalUses: [ExternalUse] = []
-    ) {
-        self.name = name
-        self.text = text
-        self.attachments = attachments
-        self.services = services
-        self.volumes = volumes
-        self.externalUses = externalUses
-    }
 }
 
 extension Stack {
@@ -90,13 +74,19 @@ extension Stack {
         /// A hash of the service's generated YAML and of the networks, volumes, configs and secrets that it uses. It
         /// shows whether the service has changed.
         package var configuration: String
-        package var routes: [Route]
+        /// Whether every plan moves the service to the digest that its tag points to. If false, the digest stays until
+        /// the image's line changes or an update replaces it.
+        package var isFollowed = false
+        /// The digest-pinned image that the service last ran, if Swarm does not know it, as after a disaster recovery.
+        /// It is deployed because the tag may have moved since.
+        package var lastImage: String?
+        package var routes: [Route] = []
         /// The container ports, such as `80/tcp`, that are published on a host port chosen by Docker.
-        package var chosenPorts: [String]
+        package var chosenPorts: [String] = []
         /// The fixed host ports that the service publishes, such as `25` and `53/udp`.
-        package var fixedPorts: [OpenPorts]
+        package var fixedPorts: [OpenPorts] = []
         /// Whether the service uses the host's network, in which case its ports are unknown.
-        package var hasHostNetwork: Bool
+        package var hasHostNetwork = false
         /// Whether the service can write to a volume of any kind, or to a directory of its host.
         package var keepsFiles: Bool?
         package var privileges: [Privilege] = []
@@ -130,38 +120,8 @@ extension Stack {
         package var takesReleases: Bool?
         /// The revision of the last edit in each mounted directory of the service, by volume. The plan sets it.
         package var revisions: [String: String]?
-        /// Whether every plan moves the service to the digest that its tag points to. If false, the digest stays until
-        /// the image's line changes or an update replaces it.
-        package var isFollowed: Bool
         /// Whether the service's `pull_policy` asks for the tag's newest image.
         package var pullsAlways: Bool?
-        /// The digest-pinned image that the service last ran, if Swarm does not know it, as after a disaster recovery.
-        /// It is deployed because the tag may have moved since.
-        package var lastImage: String?
-
-        package init(
-            name: String,
-            image: String,
-            replicas: Int?,
-            configuration: String,
-            isFollowed: Bool = false,
-            lastImage: String? = nil,
-            routes: [Route] = [],
-            chosenPorts: [String] = [],
-            fixedPorts: [OpenPorts] = [],
-            hasHostNetwork: Bool = false
-        ) {
-            self.name = name
-            self.image = image
-            self.replicas = replicas
-            self.configuration = configuration
-            self.isFollowed = isFollowed
-            self.lastImage = lastImage
-            self.routes = routes
-            self.chosenPorts = chosenPorts
-            self.fixedPorts = fixedPorts
-            self.hasHostNetwork = hasHostNetwork
-        }
     }
 }
 

@@ -7,34 +7,16 @@ package struct Note: Sendable, Hashable, Codable {
         case note
     }
 
-    package var level: Level
     package var file: String
     package var line: Int?
     package var column: Int?
     /// The key path, such as `services.web.depends_on`.
-    package var path: String
+    package var path = ""
     package var text: String
+    package var level: Level = .warning
     /// Whether the note reports that external clients cannot reach a route or port. `trivet plan` and `trivet status`
     /// also show such notes.
-    package var keepsVisitorsOut: Bool
-
-    package init(
-        file: String,
-        line: Int? = nil,
-        column: Int? = nil,
-        path: String = "",
-        text: String,
-        level: Level = .warning,
-        keepsVisitorsOut: Bool = false
-    ) {
-        self.file = file
-        self.line = line
-        self.column = column
-        self.path = path
-        self.text = text
-        self.level = level
-        self.keepsVisitorsOut = keepsVisitorsOut
-    }
+    package var keepsVisitorsOut = false
 }
 
 extension Note: CustomStringConvertible {

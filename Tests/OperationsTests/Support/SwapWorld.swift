@@ -1,6 +1,6 @@
 import DataStores
 import EngineTypes
-import Estate
+@testable import Estate
 import FoundationEssentials
 import Planning
 import Systems
