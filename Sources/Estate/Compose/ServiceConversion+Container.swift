@@ -14,16 +14,16 @@ extension ServiceConversion {
         processorQuota(mapping)
     }
 
-    private func oneOrMore(_ cursor: Cursor?) -> [Cursor] {
+    func oneOrMore(_ cursor: Cursor?, _ example: String = "a list") -> [Cursor] {
         guard let cursor else { return [] }
-        return cursor.isList ? cursor.list("a list") ?? [] : [cursor]
+        return cursor.isList ? cursor.list(example) ?? [] : [cursor]
     }
 
     /// Reads words of printable ASCII characters. This also excludes secrets, which are filled in only in the YAML.
     private func plainWords(_ cursor: Cursor?, _ example: String) -> [String] {
         func isPlain(_ word: String) -> Bool { word.utf8.allSatisfy { $0 > 32 && $0 < 127 } }
         let words: [String] = oneOrMore(cursor).compactMap { item -> String? in
-            item.text(example, where: isPlain, { "`\($0)` is not a plain word" })
+            item.text(example, as: "a plain word", where: isPlain)
         }
         return words.filter { !$0.isEmpty }.unique
     }

@@ -8,11 +8,8 @@ extension ServiceConversion {
         for item in mapping["volumes"]?.list("a list such as `- data:/var/lib/data`") ?? [] {
             if let mount = item.isMapping ? longVolume(item) : shortVolume(item) { mounts.append(mount) }
         }
-        if let cursor = mapping["tmpfs"] {
-            let items = cursor.isList ? cursor.list("a list of directories") ?? [] : [cursor]
-            let converted: [YAMLValue] = items.compactMap { temporary($0) }
-            mounts += converted
-        }
+        let converted: [YAMLValue] = oneOrMore(mapping["tmpfs"], "a list of directories").compactMap { temporary($0) }
+        mounts += converted
         guard let size = mapping["shm_size"], let text = size.value(.size)?.text, let bytes = ByteCount.parse(text)
         else {
             return
@@ -96,7 +93,7 @@ extension ServiceConversion {
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
             let type = mapping.require("type", "add `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
             let target = mapping.require("target", "add `target: /data`")?
-                .text("an absolute path", where: { Paths.isAbsolute($0) }, { "`\($0)` is not absolute" })
+                .text("an absolute path", as: "absolute", where: { Paths.isAbsolute($0) })
         else { return nil }
         if type == "tmpfs" {
             let options = mapping["tmpfs"]?.mapping("`{ size: 64M }`", known: ["size", "mode"])
