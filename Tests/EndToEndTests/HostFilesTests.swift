@@ -18,7 +18,7 @@ extension EndToEnd.Storage {
             try await lab.on("osprey", "mkdir -p /srv/diary/pages && echo first > /srv/diary/pages/day").expect(0)
             try lab.write("stacks/diary.yaml", compose)
             try lab.write("trivet.yaml", withDiary)
-            try await lab.trivet("apply", "--yes").expect(0).says("create /srv/diary/new")
+            try await lab.trivet("apply", "--yes").expect(0).says("create /etc/timezone, /srv/diary/new")
             try await lab.trivet("plan", "--exit-code").expect(0)
             try await lab.trivet("exec", "diary_web", "--", "stat", "-c", "%u %a", "/scratch").expect(0).says("33 750")
             try await lab.becomesWell(within: .seconds(60))

@@ -38,7 +38,7 @@ package struct FileMove: Sendable {
         self.swarm = swarm
     }
 
-    package var mounts: [HostMount] { members.flatMap(\.hostMounts).filter(\.isLocal) }
+    package var mounts: [HostMount] { members.flatMap(\.hostMounts) }
     private var names: [String] { members.map(\.spec.name) }
     private var title: String { names.joined(separator: ", ") }
 
@@ -48,6 +48,7 @@ package struct FileMove: Sendable {
             Failure(.refused, "\(title) cannot move to \(target.name): \(reason)", next: next)
         }
         let advice = Self.advice(for: name, to: target.name)
+        let mounts: [HostMount] = self.mounts.filter(\.isLocal)
         let places = Set(mounts.map(\.place)).sorted().joined(separator: ", ")
         guard let statement else { throw refusal("the files in \(places) would stay behind", next: advice) }
         let ready = Set(swarm.nodes.filter(\.isReady).map(\.id))
@@ -71,9 +72,7 @@ package struct FileMove: Sendable {
     }
 
     /// Returns the paths to create on the new host before the services start.
-    package func missingPaths(in files: HostFiles) -> [String] {
-        files.missingPaths(of: members.flatMap(\.hostMounts), on: target.name)
-    }
+    package func missingPaths(in files: HostFiles) -> [String] { files.missingPaths(of: mounts, on: target.name) }
 
     /// The commands that move the labels on a manager. The old ones go first, so that two hosts never have them.
     package var commands: [Command] {
