@@ -333,6 +333,32 @@ private struct Forum {
         }
     }
 
+    @Test func `a dump that fails halfway leaves no file`() async throws {
+        try await Forum.with { forum in
+            let stage = LoadStage(of: forum.job())
+            let file = forum.job().previousData
+            let failure = await #expect(throws: JobFailure.self) {
+                try await stage.locked(isNew: true) {
+                    try await stage.store(in: file) { try await $0.pass(outputOf: Command("seq", ["x"])) }
+                }
+            }
+            #expect(failure?.words.hasPrefix("seq: ") == true)
+            #expect(try await forum.shell("ls load") == ["forum.stage.lock"])
+        }
+    }
+
+    @Test func `a temporary server ends with the process that has started it`() async throws {
+        try await Forum.with { forum in
+            let temporary = try TemporaryMariaDB(in: forum.server.directory["own"], ownedLike: forum.server.socket)
+            try await temporary.install()
+            let ping = "mariadb --no-defaults --socket=own/socket -e 'DO 0' 2> /dev/null"
+            try await forum.shell(
+                "\(temporary.dependentCommand()) > /dev/null 2>&1 & until \(ping); do sleep 0.1; done"
+            )
+            #expect(try await forum.shell("sleep 1; \(ping) || echo ended") == ["ended"])
+        }
+    }
+
     @Test func `the check before a swap names a trigger, and changes nothing`() async throws {
         try await Forum.with { forum in
             let check = DatabaseReplacement(database: "forum", other: "copy", aside: "aside").check.input ?? ""

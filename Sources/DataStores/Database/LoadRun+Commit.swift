@@ -43,9 +43,7 @@ extension LoadRun {
     /// Dumps the database once more, because applications have written to it since the trial.
     private func savePreviousData() async throws -> LoadTarget.State {
         let state = try await live.state()
-        guard !state.objects.isEmpty else { return state }
-        try await saveDatabase()
-        try FileManager.default.moveItem(atPath: stage.savedData, toPath: request.previousData)
+        if !state.objects.isEmpty { try await saveDatabase(in: request.previousData) }
         return state
     }
 
@@ -76,9 +74,7 @@ extension LoadRun {
     /// Warns of each object that the SQL has removed, and returns whether there is certainly none.
     private func hasAllObjects(of before: LoadTarget.State) async -> Bool {
         guard !before.objects.isEmpty else { return true }
-        guard let present = try? await live.objects() else { return false }
-        let titles = Set(present.map(\.title))
-        let removed = before.objects.filter { !titles.contains($0.title) }
+        guard let removed = try? await live.changes(since: before).missing else { return false }
         for object in removed { notes.warn("the SQL removed the \(object.title)") }
         return removed.isEmpty
     }
@@ -86,44 +82,30 @@ extension LoadRun {
     /// Restores what a failed load has dropped, with no more rights than the load had. The other tables keep what
     /// applications have written meanwhile. It throws unless every earlier object is untouched or restored.
     private func putBack(_ before: LoadTarget.State, by client: MariaDBClient) async throws {
-        let present = Set(try await live.objects())
-        let changed = before.objects.filter { !present.contains($0) }
-        guard !changed.isEmpty else { return }
+        let (missing, altered) = try await live.changes(since: before)
+        guard !missing.isEmpty || !altered.isEmpty else { return }
         // Only the trial can tell a table that was created again from one that was altered.
         let list = Data(HostFile.read(stage.droppedTables) ?? [])
         let dropped = Set((try? JSONDecoder().decode([String].self, from: list)) ?? [])
-        let titles = Set(present.map(\.title))
-        let tables = changed.filter { $0.kind == "table" && (!titles.contains($0.title) || dropped.contains($0.name)) }
-        let views = changed.filter { $0.kind == "view" }
-        try await withCopy(of: request.previousData, creation: before.creation) { copy in
-            let dump = { (options: [String], objects: [DatabaseObject]) -> Command in
-                DatabaseDump.command(
-                    objects.map(\.name),
-                    of: copy.database,
-                    socket: copy.server.socket,
-                    options: options
-                )
+        let replaced = altered.filter { dropped.contains($0.name) }
+        let tables = Set((missing + replaced).filter { $0.kind == "table" })
+        let views: [String] = (missing + altered).filter { $0.kind == "view" }.map(\.name)
+        try await withCopy(of: request.previousData, creation: before.creation) { source in
+            let dump = { (names: [String], options: [String]) -> Command in
+                DatabaseDump.command(names, of: source.database, socket: source.server.socket, options: options)
             }
             let alone = ["--skip-routines", "--skip-events", "--skip-triggers"]
-            if !tables.isEmpty { try await client.load(dump(alone, tables), through: DumpEditor()) }
+            let names: [String] = tables.map(\.name).sorted()
+            if !names.isEmpty { try await client.load(dump(names, alone), through: DumpEditor()) }
             let forcing = client.tolerating(.anything) { self.notes.add($0) }
-            _ = try? await forcing.load(
-                dump(["--no-data", "--no-create-info"], []),
-                through: DumpEditor([.keptPrograms])
-            )
-            guard !views.isEmpty else { return }
-            _ = try? await forcing.load(dump(alone + ["--force"], views), through: DumpEditor())
+            let programs = dump([], ["--no-data", "--no-create-info"])
+            _ = try? await forcing.load(programs, through: DumpEditor([.keptPrograms]))
+            if !views.isEmpty { _ = try? await forcing.load(dump(views, alone + ["--force"]), through: DumpEditor()) }
         }
-        try await requireUnchanged(before.objects, restored: Set(tables))
-    }
-
-    private func requireUnchanged(_ objects: [DatabaseObject], restored: Set<DatabaseObject>) async throws {
-        let present = Set(try await live.objects())
-        let titles = Set(present.map(\.title))
-        let differences: [String] = objects.compactMap { object in
-            guard titles.contains(object.title) else { return "the \(object.title) is missing" }
-            guard !present.contains(object), !restored.contains(object) else { return nil }
-            return "the \(object.title) was altered or replaced, and was not put back"
+        let left = try await live.changes(since: before)
+        var differences: [String] = left.missing.map { "the \($0.title) is missing" }
+        for object in left.altered where !tables.contains(object) {
+            differences.append("the \(object.title) was altered or replaced, and was not put back")
         }
         guard differences.isEmpty else { throw Fault(.notUndone, differences.joined(separator: "\n")) }
     }

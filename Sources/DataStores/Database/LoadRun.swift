@@ -73,13 +73,9 @@ struct LoadRun: Sendable {
         }
     }
 
-    /// Dumps the database into the stage.
-    func saveDatabase() async throws {
+    func saveDatabase(in file: String) async throws {
         let dump = DatabaseDump.command(request.database, socket: request.socket)
-        try await stage.store(in: stage.savedData) { sink in
-            let status = try await Shell.read(from: dump, onError: { self.notes.add($0) }) { try await sink.write($0) }
-            try JobFailure.check(status)
-        }
+        try await stage.store(in: file) { try await $0.pass(outputOf: dump) }
     }
 
     /// Runs `body` with a temporary server that has the real one's settings, and the database from a stored dump.
@@ -137,7 +133,8 @@ struct LoadRun: Sendable {
         guard try stage.freeBytes() > needed else {
             throw Fault(.noRoom, "\(request.directory) needs \(needed >> 20) MB free")
         }
-        try await saveDatabase()
+        try await saveDatabase(in: stage.savedData)
+        defer { try? HostFile.remove(stage.savedData) }
         try await withCopy(of: stage.savedData, creation: state.creation) { copy in
             let login = try await copy.login()
             let client = copy.server.client(of: request.database, as: request.owner)

@@ -12,6 +12,7 @@ struct LoadStage: Sendable {
 
     /// The names of the tables that the SQL has dropped in its trial.
     var droppedTables: String { "\(directory)/dropped.json" }
+    /// The dump from which the trial makes its copy.
     var savedData: String { "\(directory)/before.sql.gz" }
     /// The directory of the temporary server.
     var copy: String { "\(directory)/copy" }
@@ -54,19 +55,22 @@ struct LoadStage: Sendable {
 
     func freeBytes() throws -> Int { try FileSystem.facts(directory).available }
 
-    /// Compresses what `body` writes into a file that only root can read. It takes at most half of the free space,
-    /// because a full disk would stop the database.
+    /// Compresses what `body` writes into a file that only root can read, or leaves no file. It takes at most half of the
+    /// free space, because a full disk would stop the database.
     func store(in file: String, _ body: @escaping @Sendable (SQLSink) async throws -> Void) async throws {
         var room = try freeBytes() / 2
         let descriptor = try Self.create(file)
-        defer { close(descriptor) }
+        var isComplete = false
+        defer {
+            close(descriptor)
+            if !isComplete { try? HostFile.remove(file) }
+        }
         let writer: @Sendable (BytePipe) async throws -> Void = { pipe in
             try await body(SQLSink { try await pipe.write($0) })
         }
+        let gzip = Command("gzip", ["-1"])
         let status: Int32 = try await BytePipe.connect(writer) { pipe in
-            let pieces: @Sendable () async throws -> [UInt8]? = { try await pipe.read() }
-            return try await Shell.filter(through: Command("gzip", ["-1"]), pieces: pieces, onError: { _ in }) {
-                bytes in
+            try await Shell.filter(through: gzip, pieces: { try await pipe.read() }, onError: { _ in }) { bytes in
                 room -= bytes.count
                 guard room >= 0 else { throw MariaDBLoad.Fault(.noRoom) }
                 let written = unsafe Glibc.write(descriptor, bytes, bytes.count)
@@ -75,6 +79,7 @@ struct LoadStage: Sendable {
         }
         try JobFailure.check(status, words: "compressing \(file) failed")
         guard fsync(descriptor) == 0 else { throw HostFile.systemFailure("writing \(file)") }
+        isComplete = true
     }
 
     private static func create(_ file: String) throws -> Int32 {
@@ -87,11 +92,6 @@ struct LoadStage: Sendable {
 extension MariaDBClient {
     /// Runs the SQL in a file of a ``LoadStage``.
     func load(stored file: String) async throws {
-        try await load { sink in
-            let status = try await Shell.read(from: Command("gzip", ["-dc", file]), onError: { _ in }) {
-                try await sink.write($0)
-            }
-            try JobFailure.check(status, words: "reading \(file) failed")
-        }
+        try await load { try await $0.pass(outputOf: Command("gzip", ["-dc", file])) }
     }
 }

@@ -51,7 +51,15 @@ struct LoadTarget: Sendable {
         return try await server.number("SELECT \(sum) FROM information_schema.tables WHERE table_schema = \(name)")
     }
 
-    func objects() async throws -> [DatabaseObject] {
+    /// Returns the earlier objects that are gone, and those that have another version now.
+    func changes(since before: State) async throws -> (missing: [DatabaseObject], altered: [DatabaseObject]) {
+        let present = Set(try await objects())
+        let titles = Set(present.map(\.title))
+        let changed = before.objects.filter { !present.contains($0) }
+        return (changed.filter { !titles.contains($0.title) }, changed.filter { titles.contains($0.title) })
+    }
+
+    private func objects() async throws -> [DatabaseObject] {
         try await objects(
             """
             \(select("'table'", "table_name", version: "IFNULL(CONCAT(create_time), '')"))

@@ -76,28 +76,19 @@ struct LoadingAccount: Sendable {
         guard fields.count >= 6 else { return [] }
         var text = Array(fields[3].dropFirst("CREATE ".utf8.count))
         if let definer = Definer(in: text[...]), definer.user == user { text = definer.replaced(by: owner) }
-        if object.kind == "trigger" { Self.removeCondition(from: &text) }
-        let value = { (index: Int) in Quote.sqlString(String(decoding: fields[index], as: UTF8.self)) }
         // The client has escaped the text as an SQL string needs it, except for its quotes.
-        let quote = UInt8(ascii: "'")
-        var sql = Array("SET NAMES binary, sql_mode = '';\nSET @text = 'CREATE OR REPLACE ".utf8)
-        for byte in text { sql += byte == quote ? [quote, quote] : [byte] }
-        sql += "';\nSET sql_mode = \(value(1)), time_zone = \(value(2)), character_set_client = \(value(4)), ".utf8
-        sql += "collation_connection = \(value(5));\nEXECUTE IMMEDIATE @text;\n".utf8
-        return sql
-    }
+        text.replace(Array("'".utf8), with: Array("''".utf8))
+        let value = { (index: Int) in Quote.sqlString(String(decoding: fields[index], as: UTF8.self)) }
+        // A trigger's text keeps `IF NOT EXISTS`, which contradicts `OR REPLACE`.
+        let ending = #"""
+            ';
+            SET @text = CONCAT('CREATE OR REPLACE ', REGEXP_REPLACE(@text, '(?i)^(\\S+ TRIGGER)\\s+IF\\s+NOT\\s+EXISTS', '\\1'));
+            SET sql_mode = \#(value(1)), time_zone = \#(value(2));
+            SET character_set_client = \#(value(4)), collation_connection = \#(value(5));
+            EXECUTE IMMEDIATE @text;
 
-    /// A trigger's text keeps `IF NOT EXISTS`, which contradicts `OR REPLACE`.
-    private static func removeCondition(from text: inout [UInt8]) {
-        var head = Array(text.prefix(1000))
-        for escape in [#"\n"#, #"\t"#, "\r"] {
-            let blanks = [UInt8](repeating: UInt8(ascii: " "), count: escape.utf8.count)
-            head.replace(Array(escape.utf8), with: blanks)
-        }
-        let words: [ArraySlice<UInt8>] = head.split(separator: UInt8(ascii: " "))
-        guard words.count > 4 else { return }
-        let clause: [String] = words[1...4].map { String(decoding: $0, as: UTF8.self).uppercased() }
-        guard clause.joined(separator: " ").hasBytePrefix("TRIGGER IF NOT EXISTS") else { return }
-        text.removeSubrange(words[1].endIndex..<(words[4].startIndex + "EXISTS".utf8.count))
+            """#
+        let opening = Array("SET NAMES binary, sql_mode = '';\nSET @text = '".utf8)
+        return opening + text + Array(ending.utf8)
     }
 }

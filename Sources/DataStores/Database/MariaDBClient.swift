@@ -7,6 +7,13 @@ import Timeouts
 /// Takes SQL on its way to a client or a file.
 struct SQLSink: Sendable {
     let write: @Sendable ([UInt8]) async throws -> Void
+
+    /// Passes on the output of a command, and throws with its last messages if it fails.
+    func pass(outputOf command: Command) async throws {
+        let errors = CollectedLines()
+        let status = try await Shell.read(from: command, onError: { errors.add($0) }) { try await self.write($0) }
+        try JobFailure.check(status, words: Failure.tail(errors.text))
+    }
 }
 
 /// The `mariadb` client, through which every dump is loaded.

@@ -1,7 +1,6 @@
 import Escaping
 import Hosts
 package import Planning
-import Synchronization
 import Timeouts
 
 /// A MariaDB server whose data is thrown away, for the trial of a load, restores, restore tests and rehearsals.
@@ -66,50 +65,36 @@ package struct TemporaryMariaDB: Sendable {
         Command("setpriv", ["--reuid=\(owner.owner)", "--regid=\(owner.group)", "--clear-groups"] + words)
     }
 
-    /// Runs the server for as long as `body` runs.
+    /// The command of a server that ends with the process that has started it. The server must not change its user
+    /// itself, because Linux would then forget that request.
+    func dependentCommand(options: [String] = []) -> Command {
+        let server = command(options: options)
+        return asOwner(["--pdeathsig=KILL", server.executable] + server.arguments)
+    }
+
+    /// Runs the server for as long as `body` runs. It is killed instead of shut down, because its data is never read again.
     func serve(options: [String] = [], _ body: (MariaDBServer) async throws -> Void) async throws {
-        let process = ServerProcess(command(options: options))
+        let command = dependentCommand(options: options)
+        let (errors, end) = (CollectedLines(), CollectedLines())
+        let process = Task<Void, Never> {
+            do {
+                let status = try await Shell.follow(command) { if $0.containsBytes("[ERROR]") { errors.add($0) } }
+                end.add("mariadbd ended with status \(status)")
+            } catch {
+                end.add("\(error)")
+            }
+        }
         try await withCleanup {
             while (try? await server.query("DO 0")) == nil {
-                if let errors = process.errorsIfEnded {
-                    throw JobFailure("\(errors)\nthe temporary MariaDB did not start")
+                guard end.all.isEmpty else {
+                    throw JobFailure("\(errors.text)\n\(end.text)\nthe temporary MariaDB did not start")
                 }
                 try await TaskClock.sleep(for: .milliseconds(200))
             }
             try await body(server)
         } cleanup: {
-            await process.kill()
+            process.cancel()
+            await process.value
         }
-    }
-}
-
-/// A server that runs in the background. It is killed instead of shut down, because its data is never read again.
-private struct ServerProcess: Sendable {
-    private final class Progress: Sendable {
-        let errors = CollectedLines()
-        let hasEnded = Atomic(false)
-    }
-
-    private let progress: Progress
-    private let task: Task<Void, Never>
-
-    init(_ command: Command) {
-        let progress = Progress()
-        self.progress = progress
-        task = Task {
-            do {
-                _ = try await Shell.follow(command) { if $0.containsBytes("[ERROR]") { progress.errors.add($0) } }
-            } catch {
-                progress.errors.add("\(error)")
-            }
-            progress.hasEnded.store(true, ordering: .releasing)
-        }
-    }
-
-    var errorsIfEnded: String? { progress.hasEnded.load(ordering: .acquiring) ? progress.errors.text : nil }
-
-    func kill() async {
-        task.cancel()
-        await task.value
     }
 }
