@@ -359,6 +359,16 @@ private struct Forum {
         }
     }
 
+    @Test func `input that ends together with Ctrl-C does not count as complete`() async throws {
+        let descriptor = unsafe open("/dev/null", O_RDONLY | O_CLOEXEC)
+        defer { close(descriptor) }
+        let report = LoadReport(total: nil, line: FakeOperator().makeProgressLine())
+        var answers = [false]
+        let input = LoadInput(descriptor: descriptor)
+        let outcome = await Result.of { try await input.next(report, stopping: { answers.popLast() ?? true }) }
+        #expect(throws: CancellationError.self) { try outcome.get() }
+    }
+
     @Test func `the check before a swap names a trigger, and changes nothing`() async throws {
         try await Forum.with { forum in
             let check = DatabaseReplacement(database: "forum", other: "copy", aside: "aside").check.input ?? ""

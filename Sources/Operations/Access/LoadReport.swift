@@ -19,7 +19,8 @@ struct LoadInput: Sendable {
                 report.add(count)
                 return piece
             }
-            if count == 0 { return nil }
+            // Ctrl-C also ends the program that writes to a pipe, which looks like the end of the input.
+            if count == 0, !stopping() { return nil }
             guard errno == EINTR else { break }
         }
         throw CancellationError()
