@@ -13,7 +13,8 @@ extension EndToEnd.Updates {
             try await Self.startOtherRegistry(in: lab)
             try await lab.pushShop("one", to: "\(Self.foreignShop):kept")
             let without = try lab.read("trivet.yaml")
-            let with = without + "  shop: { compose: stacks/shop.yaml, routes: { shop.example: 'web:80' } }\n"
+            let keys = "compose: stacks/shop.yaml, routes: { shop.example: 'web:80' }, published: true"
+            let with = without + "  shop: { \(keys) }\n"
             try lab.write("stacks/shop.yaml", Self.shopWithVolume)
             try await Self.apply(with, to: lab, serving: "one")
 
