@@ -16,6 +16,7 @@ import Workspace
 private struct Forum {
     let server: LocalMariaDB
     let bench: Workbench
+    var lock: String?
 
     /// A statement that overflows only on a server with the ID 7.
     static let failingOutsideTrial = "SELECT 18446744073709551610 + @@server_id;"
@@ -84,8 +85,10 @@ private struct Forum {
         async throws -> Failure?
     {
         let host = try bench.workspace.estate().hosts[0]
-        var context = bench.context(FakeEstate())
-        context.dialogue = person
+        let estate = FakeEstate()
+        estate.change { $0.lock = lock }
+        var context = bench.context(estate)
+        context.dialogue = lock == nil ? person : FakeOperator(hear: { if $0.contains("waiting") { estate.change { $0.lock = nil } } })
         context.programs = LoadingHere()
         let loading = DatabaseLoading(job(asRoot: asRoot), of: source, on: host, isDirect: isDirect)
         do {
@@ -105,6 +108,15 @@ private struct Forum {
             #expect(try await forum.load("echo 'UPDATE visit SET id = id + 1'") == nil)
             #expect(try await forum.rows() == ["1", "10"])
             #expect(try await forum.shell("ls load") == ["forum.stage.lock"])
+        }
+    }
+
+    @Test func `a load waits for another command's lock instead of discarding its input`() async throws {
+        try await Forum.with { forum in
+            var busy = forum
+            busy.lock = "trivet apply"
+            #expect(try await busy.load("cat dump") == nil)
+            #expect(try await forum.rows() == ["1", "9"])
         }
     }
 

@@ -37,7 +37,8 @@ package struct DatabaseLoading: Sendable {
             command: "trivet db load",
             question: isAgreed ? nil : "The dump will replace tables of the same names in \(load.database). Load it?",
             refusal: "nothing was loaded",
-            steps: [self]
+            steps: [self],
+            awaitsLock: true
         )
     }
 }

@@ -36,7 +36,8 @@ package struct PostgresLoading: Workflow {
             command: "trivet db load",
             question: isAgreed ? nil : "\(question) Load it?",
             refusal: "nothing was loaded",
-            steps: [step]
+            steps: [step],
+            awaitsLock: true
         )
         try await plan.run(in: context)
     }

@@ -14,6 +14,8 @@ struct SwapPlan: Sendable {
     var steps: [any SwapStep]
     /// The services that must not run during the exchanges.
     var hold: ServiceHold?
+    /// Whether to wait while another command has the lock, because the prepared input cannot be read again.
+    var awaitsLock = false
     /// The lines that follow those of the steps.
     var notes: [String] = []
     /// The message after a success. If it is nil, the operator gets the messages of the steps.

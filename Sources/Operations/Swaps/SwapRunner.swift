@@ -52,7 +52,7 @@ struct SwapRunner: Workflow {
         switch action {
         case .confirm: try await confirm(via: access)
         case .prepare(let step): try await plan.steps[step].prepare(via: access)
-        case .lock: try await lock(access.sessions, for: plan.command)
+        case .lock: try await takeLock(via: access)
         case .check(let step): try await plan.steps[step].check(via: access)
         case .inspect: return try await inspect(via: access)
         case .hold: try await hold?.stop(via: access.store)
@@ -72,6 +72,19 @@ struct SwapRunner: Workflow {
         }
         for line in plan.notes { say(line) }
         if let question = plan.question { try dialogue.agree(question, otherwise: plan.refusal) }
+    }
+
+    private func takeLock(via access: SwapAccess) async throws {
+        var isFirst = true
+        while true {
+            do {
+                return try await lock(access.sessions, for: plan.command)
+            } catch let failure as Failure where failure.kind == .locked && plan.awaitsLock && !access.isStopping {
+                if isFirst { say("waiting for the estate's lock: \(failure.what)") }
+                isFirst = false
+                try await time.sleep(.seconds(1))
+            }
+        }
     }
 
     private func inspect(via access: SwapAccess) async throws -> SwapResult {
