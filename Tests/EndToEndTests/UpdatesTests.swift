@@ -116,7 +116,7 @@ extension EndToEnd.Updates {
                 "stacks/shop.yaml",
                 "services:\n  web: { image: 'other.example:5001/shop:1.0', deploy: { replicas: 3 }, \(Self.check) }\n"
             )
-            try await Self.addShop("update: { when: auto, tags: 1.x, trial: 3s }", to: lab)
+            try await Self.addShop("published: true, update: { when: auto, tags: 1.x, trial: 3s }", to: lab)
             try await lab.on(lab.names[0], "rm -r /srv/trivet/other/docker/registry/v2/repositories/shop/_manifests")
                 .expect(0)
             for tag in ["1.1", "2.0"] { try await lab.pushShop(tag, to: "other.example:5001/shop:\(tag)") }

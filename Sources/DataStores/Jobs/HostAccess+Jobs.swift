@@ -1,6 +1,6 @@
 package import Hosts
 import Planning
-package import Systems
+import Systems
 
 extension HostAccess {
     /// Runs a job through the host's session, and drops its events. The job's input is closed from the start.

@@ -1,4 +1,5 @@
 import Escaping
+import Planning
 
 /// The output of `survey.sh`. Each line is a topic and its fields as `NAME=VALUE`, separated by tabs.
 struct SurveyReport: Sendable {

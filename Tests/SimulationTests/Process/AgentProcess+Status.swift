@@ -43,16 +43,17 @@ extension AgentProcess {
 
     private func status(of other: SimulatedHost, nodes: [HostStatus.Node]) -> HostStatus {
         guard responds(other) else { return HostStatus(name: other.name, address: other.address, answered: false) }
-        return HostStatus(
+        var status = HostStatus(
             name: other.name,
             address: other.address,
             answered: true,
-            memory: Amount(used: 1 << 30, total: 1 << 33),
             docker: other.runsEngines ? "26.1.5" : nil,
-            swarm: HostStatus.Swarm(role: .manager, leader: other === world.swarm.leader, nodes: nodes),
-            database: other.member.report,
-            updates: PackageUpdates(other.packages.listing)
+            swarm: HostStatus.Swarm(role: .manager, leader: other === world.swarm.leader, nodes: nodes)
         )
+        status.memory = Amount(used: 1 << 30, total: 1 << 33)
+        status.database = other.member.report
+        status.updates = PackageUpdates(other.packages.listing)
+        return status
     }
 
     private var estateContainers: EstateContainers {

@@ -1,5 +1,6 @@
 import DataStores
 import Planning
+import Systems
 
 /// Puts another volume or database in the place of one, and keeps the replaced data under a third name.
 struct ReplacementStep: SwapStep {
