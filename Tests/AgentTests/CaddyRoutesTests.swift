@@ -1,9 +1,9 @@
-import Estate
 import Hosts
 import Planning
 import TestSupport
 import Testing
 
+@testable import Estate
 @testable import Systems
 
 /// The Caddy programs of this machine's Debian release and of the other supported one.

@@ -20,6 +20,7 @@ import Testing
         func client() async throws -> String { try await real.client() }
         func look(at volume: String) async throws -> Handover.Lock? { try await real.look(at: volume) }
         func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult { .silent }
+        func mayBeStoppingTask(on host: String) async -> Bool { false }
         func judge(_ host: String) async -> Absence { .unclear }
         func blocked() async throws -> Set<String> { try await real.blocked() }
         func mounted(on host: String) async -> Set<String>? { nil }

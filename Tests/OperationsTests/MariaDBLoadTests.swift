@@ -112,7 +112,7 @@ private struct Forum {
     }
 
     @Test func `a load waits for another command's lock instead of discarding its input`() async throws {
-        try await Forum.with { forum in
+        try await Forum.with { forum async throws in
             var busy = forum
             busy.lock = "trivet apply"
             #expect(try await busy.load("cat dump") == nil)
@@ -346,7 +346,7 @@ private struct Forum {
     }
 
     @Test func `a dump that fails halfway leaves no file`() async throws {
-        try await Forum.with { forum in
+        try await Forum.with { forum async throws in
             let stage = LoadStage(of: forum.job())
             let file = forum.job().previousData
             let failure = await #expect(throws: JobFailure.self) {
@@ -395,7 +395,7 @@ private struct Forum {
     @Test func `a transfer that is cut off never runs its last statement, and only its own load can commit`()
         async throws
     {
-        try await Forum.with { forum in
+        try await Forum.with { forum async throws in
             let job = forum.job()
             let half = "DELETE FROM post WHERE id = 1"
             for action in [MariaDBLoad.Action.prepare(.input(.plain)), .direct(.input(.plain))] {

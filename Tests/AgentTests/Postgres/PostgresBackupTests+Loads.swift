@@ -33,7 +33,7 @@ extension PostgresBackupTests {
         "pg_dump --encoding=LATIN1 --clean old | zstd",
     ])
     func `another server's dump loads under the estate's owner`(dump: String) async throws {
-        try await SavedPostgres.with { estate in
+        try await SavedPostgres.with { estate async throws in
             try await estate.server.sql("CREATE ROLE legacy; CREATE DATABASE old OWNER legacy;")
             let setup =
                 "CREATE EXTENSION earthdistance CASCADE; SET ROLE legacy; \(Self.application.replacing("DATABASE forum", with: "DATABASE old"))"
@@ -57,7 +57,8 @@ extension PostgresBackupTests {
                 guard let bytes = first.withLock({ $0.take() }) else { throw HostJobInput.CutOff() }
                 return bytes
             })
-            await #expect(throws: HostJobInput.CutOff.self) { [transfer] in _ = try await transfer.run(in: job) }
+            let cutOff = transfer
+            await #expect(throws: HostJobInput.CutOff.self) { _ = try await cutOff.run(in: job) }
             #expect(try await estate.client.contents().databases.map(\.name) == ["forum"])
         }
     }
