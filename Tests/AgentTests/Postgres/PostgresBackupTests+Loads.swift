@@ -33,7 +33,7 @@ extension PostgresBackupTests {
         "pg_dump --encoding=LATIN1 --clean old | zstd",
     ])
     func `another server's dump loads under the estate's owner`(dump: String) async throws {
-        try await SavedPostgres.with { estate async throws in
+        try await SavedPostgres.with { estate in
             try await estate.server.sql("CREATE ROLE legacy; CREATE DATABASE old OWNER legacy;")
             let setup =
                 "CREATE EXTENSION earthdistance CASCADE; SET ROLE legacy; \(Self.application.replacing("DATABASE forum", with: "DATABASE old"))"
@@ -49,7 +49,7 @@ extension PostgresBackupTests {
     }
 
     @Test func `a dump whose transfer is cut off between two statements is not loaded`() async throws {
-        try await SavedPostgres.with { estate in
+        try await SavedPostgres.with { estate async throws in
             var transfer = PostgresTransfer(from: .input, to: .estate(like: "forum", name: "loaded"), on: "kestrel")
             transfer.installation = estate.installation
             let first = Mutex<[UInt8]?>(Array("CREATE TABLE t ();\n".utf8))
