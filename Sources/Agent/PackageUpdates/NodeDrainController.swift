@@ -29,9 +29,12 @@ actor NodeDrainController {
         case .look: break
         case .begin(let label):
             let wanted = HostReboot.Note(label: label)
-            guard wanted.isAgentDriven, wanted.staysDrained || !node.isDrained,
-                HostReboot.note(of: node)?.isAgentDriven ?? true
-            else { return nil }
+            let begun = HostReboot.note(of: node)
+            // A host that lost power during its upgrade begins again, and is already drained for it.
+            let isDrainedByOperator: Bool = begun?.staysDrained ?? node.isDrained
+            guard wanted.isAgentDriven, wanted.staysDrained || !isDrainedByOperator, begun?.isAgentDriven ?? true else {
+                return nil
+            }
             for other in nodes where other.id != request.node {
                 guard other.isReady, !other.isDrained, HostReboot.note(of: other) == nil else { return nil }
             }
