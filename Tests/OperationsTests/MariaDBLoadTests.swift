@@ -354,7 +354,7 @@ private struct Forum {
                     try await stage.store(in: file) { try await $0.pass(outputOf: Command("seq", ["x"])) }
                 }
             }
-            #expect(failure?.words.hasPrefix("seq: ") == true)
+            #expect(failure?.words.contains("seq: invalid") == true)
             #expect(try await forum.shell("ls load") == ["forum.stage.lock"])
         }
     }

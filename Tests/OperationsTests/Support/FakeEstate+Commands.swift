@@ -23,7 +23,6 @@ extension FakeEstate {
 
         // Restores and rollbacks
         "\nimpatient_restic snapshots --json --no-lock --tag ",
-        " trivet-dump ",
         "find . -type f -newerct",
         "AND (create_time >= ",
         "AND table_name NOT IN (SELECT table_name",
@@ -34,6 +33,7 @@ extension FakeEstate {
         "cat \(VolumeConfig.path)",
         "cat /etc/trivet/router.json",
         "ls \(VolumeConfig.root)/volumes",
+        "test -e /var/lib/docker/swarm/docker-state.json",
         "docker network ls ",
         "docker volume ls ",
         "docker config create ",
