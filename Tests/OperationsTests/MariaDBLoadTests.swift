@@ -88,7 +88,8 @@ private struct Forum {
         let estate = FakeEstate()
         estate.change { $0.lock = lock }
         var context = bench.context(estate)
-        context.dialogue = lock == nil ? person : FakeOperator(hear: { if $0.contains("waiting") { estate.change { $0.lock = nil } } })
+        context.dialogue =
+            lock == nil ? person : FakeOperator(hear: { if $0.contains("waiting") { estate.change { $0.lock = nil } } })
         context.programs = LoadingHere()
         let loading = DatabaseLoading(job(asRoot: asRoot), of: source, on: host, isDirect: isDirect)
         do {
