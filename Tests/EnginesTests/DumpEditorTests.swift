@@ -45,6 +45,9 @@ import Testing
     @Test(arguments: [
         (" -- note\n\n", false, true), ("DO 0", true, true), ("-- MariaDB dump 10.19\nDO 0;\n", true, false),
         ("-- MySQL dump 10.13\nDO 0;\n-- Dump completed", true, true),
+        ("\u{FEFF}-- MySQL dump 10.13\r\nDO 0;\r\n", true, false),
+        ("/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;\nDO 0;\n", true, false),
+        ("DROP TABLE t;\nINSERT INTO t VALUES\n(1)", true, false), ("INSERT INTO t VALUES (1)", true, true),
     ])
     func `an outline tells empty SQL and a dump without its last line`(
         sql: String,
@@ -56,5 +59,16 @@ import Testing
         outline.finish()
         #expect(outline.hasStatement == hasStatement)
         #expect(outline.isComplete == isComplete)
+    }
+
+    @Test(arguments: [("DO 0;\n", 2), ("/*!40101 set names latin1 */;\n", nil), ("-- ", nil)] as [(String, Int?)])
+    func `an outline names the line that is not UTF-8, unless the SQL names its character set`(
+        start: String,
+        line: Int?
+    ) {
+        var outline = DumpOutline()
+        outline.read(Array("\(start)DO 'caf".utf8) + [0xE9] + Array("';".utf8))
+        outline.finish()
+        #expect(outline.firstMisreadLine == line)
     }
 }

@@ -128,6 +128,7 @@ private struct Forum {
                 [
                     try await forum.load(cut): "is an incomplete dump",
                     try await forum.load("\(cut) | gzip", form: .gzip): "is an incomplete dump",
+                    try await forum.load("iconv -t UTF-16 dump"): "is not UTF-8 text",
                     try await forum.load("gzip < dump | head -c -20", form: .gzip): "is damaged",
                     try await forum.load("sed 's/ENGINE=InnoDB/COLLATE=missing/' dump"): "rejected the SQL in a trial",
                     try await forum.load("echo 'DROP TABLE post; INSERT INTO visit VALUES (9);'"):
@@ -247,6 +248,17 @@ private struct Forum {
             )
             #expect(found == ["8\tgrü'ße", "forum@%"])
             #expect(try await forum.server.run("DELETE FROM forum.post").errors.contains("INSERT command denied"))
+        }
+    }
+
+    @Test func `objects whose definer does not exist belong to the database's user after a load as root`() async throws {
+        try await Forum.with { forum in
+            let sql = """
+                CREATE DEFINER = gone@localhost VIEW v AS SELECT MAX(id) FROM post;
+                CREATE DEFINER = gone@localhost TRIGGER plus BEFORE INSERT ON post FOR EACH ROW SET NEW.id = NEW.id + 1;
+                """
+            #expect(try await forum.load("echo '\(sql)'", asRoot: true) == nil)
+            #expect(try await forum.run("INSERT INTO post VALUES (3); SELECT * FROM v; \(Forum.loaders)") == ["4"])
         }
     }
 

@@ -48,6 +48,7 @@ struct LoadRun: Sendable {
                 return false
             }
             guard outline.isComplete else { throw Fault(.unfinished) }
+            if let line = outline.firstMisreadLine { throw Fault(.notUTF8, "see line \(line)") }
             job.report(.trialBegan)
             let size = outline.size
             try await Fault.reporting(.noTrial) { try await job.whileAttended { try await self.trial(sqlSize: size) } }

@@ -73,10 +73,23 @@ struct LoadTarget: Sendable {
         )
     }
 
-    /// Lists what must be created again to change the objects of a definer. Replacing a trigger moves it behind the
+    /// Lists the definers of the database's objects that are no accounts of this server.
+    func missingDefiners() async throws -> [String] {
+        let sources: [String] = ["routine", "view", "trigger", "event"].map { kind in
+            let schema = kind == "view" ? "table" : kind
+            return "SELECT BINARY definer AS account FROM information_schema.\(kind)s WHERE \(schema)_schema = \(name)"
+        }
+        let query = """
+            \(select("'account'", "CONVERT(account USING utf8mb4)")) FROM (\(sources.joined(separator: " UNION "))) AS used
+            WHERE account NOT IN (SELECT BINARY CONCAT(user, '@', host) FROM mysql.global_priv)
+            """
+        return try await objects(query).map(\.name)
+    }
+
+    /// Lists what must be created again to change the objects of definers. Replacing a trigger moves it behind the
     /// others, and replacing a package drops its body.
-    func objects(dependingOn definer: String) async throws -> [DatabaseObject] {
-        let isOwned = "definer = \(Quote.sqlString(definer))"
+    func objects(dependingOn definers: [String]) async throws -> [DatabaseObject] {
+        let isOwned = "definer IN (\(definers.map { Quote.sqlString($0) }.joined(separator: ", ")))"
         return try await objects(
             """
             \(select("LOWER(routine_type)", "routine_name")) FROM information_schema.routines WHERE routine_schema = \(name)

@@ -49,23 +49,28 @@ struct LoadingAccount: Sendable {
         }
     }
 
-    /// An object without a `DEFINER` belongs to the account that has created it, and works only while that exists. The
-    /// account itself creates each one again, so that root never runs foreign SQL.
+    /// An object without a `DEFINER` belongs to the account that has created it, and works only while that exists. An
+    /// object whose definer exists only on the dump's server would never work. The account itself creates each one
+    /// again, so that root never runs foreign SQL.
     private func handOver(to target: LoadTarget, notes: LoadNotes) async throws {
-        let objects = try await target.objects(dependingOn: "\(user)@localhost")
+        let definers: [String] = try await target.missingDefiners() + ["\(user)@localhost"]
+        let objects = try await target.objects(dependingOn: definers)
         guard !objects.isEmpty else { return }
         try await create()
         var statements: [UInt8] = []
         for object in objects {
-            if let sql = try? await redefinition(of: object, for: target.account) { statements += sql }
+            if let sql = try? await redefinition(of: object, from: definers, to: target.account) { statements += sql }
         }
         let forcing = client.tolerating(.anything) { notes.add($0) }
         try await forcing.load { try await $0.write(statements) }
-        guard try await target.objects(dependingOn: "\(user)@localhost").isEmpty else { throw JobFailure("") }
+        guard try await target.objects(dependingOn: definers).isEmpty else { throw JobFailure("") }
     }
 
-    /// Returns SQL that creates an object again in its own SQL mode and character set, and for `owner` if it was ours.
-    private func redefinition(of object: DatabaseObject, for owner: String) async throws -> [UInt8] {
+    /// Returns SQL that creates an object again in its own SQL mode and character set, and for `owner` if it belonged
+    /// to one of `definers`.
+    private func redefinition(of object: DatabaseObject, from definers: [String], to owner: String) async throws
+        -> [UInt8]
+    {
         let mode = Quote.sqlString(object.kind.hasBytePrefix("package") ? "ORACLE" : "")
         let showing = "SHOW CREATE \(object.kind) \(Quote.sqlName(object.name))"
         var fields = try await client.row(of: "SET sql_mode = \(mode), character_set_results = binary; \(showing)")
@@ -75,7 +80,9 @@ struct LoadingAccount: Sendable {
         if object.kind != "event" { fields.insert(ArraySlice("SYSTEM".utf8), at: 2) }
         guard fields.count >= 6 else { return [] }
         var text = Array(fields[3].dropFirst("CREATE ".utf8.count))
-        if let definer = Definer(in: text[...]), definer.user == user { text = definer.replaced(by: owner) }
+        if let definer = Definer(in: text[...]), definers.contains(where: { $0.hasBytePrefix("\(definer.user)@") }) {
+            text = definer.replaced(by: owner)
+        }
         // The client has escaped the text as an SQL string needs it, except for its quotes.
         text.replace(Array("'".utf8), with: Array("''".utf8))
         let value = { (index: Int) in Quote.sqlString(String(decoding: fields[index], as: UTF8.self)) }

@@ -52,8 +52,10 @@ package struct MariaDBLoad: HostJob {
             /// The input could not be decompressed.
             case damaged
             case noZstd
-            /// The input begins like the output of `mariadb-dump`, but lacks its last line.
+            /// The input begins like a dump, but lacks its end.
             case unfinished
+            /// The input is in another encoding than UTF-8, and does not name it.
+            case notUTF8
             /// The host lacks the disk space for the SQL or for the copy.
             case noRoom
             /// Another load into the same database is under way.

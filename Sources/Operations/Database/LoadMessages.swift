@@ -56,8 +56,14 @@ struct LoadMessages {
         case .unfinished:
             Failure(
                 .invalid,
-                "\(source) is an incomplete dump, because it lacks the line `-- Dump completed`",
+                "\(source) is an incomplete dump, because its last lines are missing",
                 next: "dump the database again. To load a part of a dump on purpose, add --direct"
+            )
+        case .notUTF8:
+            Failure(
+                .invalid,
+                "\(source) is not UTF-8 text, and names no other character set",
+                next: "save it as UTF-8 instead of UTF-16 or Latin-1, or start it with a line such as `SET NAMES latin1;`"
             )
         case .noZstd:
             Failure(
