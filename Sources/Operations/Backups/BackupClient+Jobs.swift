@@ -1,5 +1,6 @@
 import DataStores
 import EngineTypes
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -33,7 +34,8 @@ extension BackupClient {
             saved.records.compactMap { Self.failure(of: $0, before: known) }
             + (saved.gone + stacks.flatMap(known.unavailableItems)).map { Self.refusal(of: $0, in: known) }
         let torn: [BackupItem] = saved.records.filter { $0.inconsistency != nil }.compactMap { $0.job.item }
-        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + (what.isEmpty ? known.unsaved : [])
+        let unsaved: [String] = what.isEmpty ? known.unsaved : Self.unsaved(of: stacks.flatMap(\.items) + items, known)
+        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + unsaved
         let all: [Failure] = failures + gaps.map { Failure(.refused, $0.visible, next: "trivet backup") }
         guard all.isEmpty else { throw Failures(all: all) }
         let read = saved.records.compactMap(\.read).reduce(0, +)
@@ -82,6 +84,19 @@ extension BackupClient {
 
     private func sayWarnings(of record: BackupRecord) {
         for warning in record.warnings ?? [] { say("warning: \(record.job): \(warning)".visible) }
+    }
+
+    /// Returns the hosts' sentences about unsaved data in the items. Such a sentence starts with the data's place.
+    static func unsaved(of items: [BackupItem], _ known: EstateBackups) -> [String] {
+        var sentences: [String] = []
+        for host in known.hosts {
+            for sentence in host.unsaved ?? [] {
+                let subject: String = sentence.bytes(before: " on \(host.host) is not backed up")
+                let place: String = subject.bytes(before: " is not backed up")
+                if items.contains(where: { $0.holds(place) }) { sentences.append(sentence) }
+            }
+        }
+        return sentences.unique
     }
 
     private static func refusal(of item: BackupItem, in known: EstateBackups) -> Failure {
