@@ -152,6 +152,17 @@ import Workspace
         expectUntouched(estate)
     }
 
+    @Test(arguments: [true, false])
+    func `a host path that the update has not recorded stops it before anything changes`(hasPoint: Bool) async throws {
+        let estate = try estate { state in
+            state.services["site_web"]?.labels[Labels.hostData] = #"["/srv/wiki"]"#
+            if !hasPoint { state.updates[0].last?.mark = nil }
+        }
+        let failure = await #expect(throws: Failure.self) { try await rollBack(estate) }
+        #expect(failure?.what.hasSuffix("lacks /srv/wiki") == true)
+        expectUntouched(estate)
+    }
+
     @Test func `a database that cannot be swapped stops it before any service stops`() async throws {
         let estate = try estate { $0.swapObstacle = "triggers cannot go to another database: audit" }
         let failure = await #expect(throws: Failure.self) { try await rollBack(estate) }

@@ -57,6 +57,7 @@ struct DataRollback: Workflow {
         let swap = PendingSwap.rollback(of: unit.name, items: point.items, stacks: stacks)
         return try await withStoreAccess { access in
             let services = try await access.services()
+            try point.requireCoverage(of: unit, among: services)
             let hold = try ServiceHold(for: swap, among: services) { (all: [Docker.Service]) -> [String] in
                 all.filter { swap.affects($0) && !$0.isJob }.map(\.spec.name)
             }
@@ -193,6 +194,16 @@ struct DataRollback: Workflow {
     }
 }
 
+extension RestorePoint {
+    /// Throws if the stack now has data that no restore point covers. A point does not list such data as omitted if it
+    /// was taken by an earlier version of Trivet, or before the upgrade's first deployment of the stack.
+    fileprivate func requireCoverage(of unit: UpdateStatus, among services: [Docker.Service]) throws {
+        var current = self
+        current.noteOmissions(of: services.filter { $0.spec.labels?[Labels.stack] == unit.stack })
+        if let refusal = current.refusalOfRollback(of: unit.name, in: unit.stack) { throw refusal }
+    }
+}
+
 extension UpdateClient {
     package func rollBack(_ name: String, withData: Bool) async throws {
         let unit = try await unit(name, otherwise: "had no update since its image was deployed") {
@@ -202,6 +213,10 @@ extension UpdateClient {
         if withData, let mark = last.mark {
             if let refusal = mark.refusalOfRollback(of: unit.name, in: unit.stack) { throw refusal }
             return try await DataRollback(context: context, unit: unit, last: last, point: mark).plan().run(in: context)
+        }
+        if withData {
+            let services: [Docker.Service] = try await withStoreAccess { try await $0.services() }
+            try RestorePoint(time: last.began).requireCoverage(of: unit, among: services)
         }
         try await rollBackImage(unit.name, from: last)
         say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
