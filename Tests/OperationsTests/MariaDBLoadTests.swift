@@ -394,6 +394,30 @@ private struct Forum {
         #expect(throws: CancellationError.self) { try outcome.get() }
     }
 
+    /// SIGTERM cancels the job. The signal itself would also reach the jobs of other tests.
+    @Test func `a load that is stopped while it receives SQL leaves no file`() async throws {
+        let directory = try ScratchDirectory()
+        var load = MariaDBLoad(database: "forum", owner: "forum", login: [], asRoot: false)
+        load.directory = directory["load"]
+        load.action = .prepare(.input(.plain))
+        let (reading, began) = AsyncStream<Void>.makeStream()
+        let read: @Sendable () async throws -> [UInt8]? = {
+            began.finish()
+            try await Task.sleep(for: .seconds(60))
+            return nil
+        }
+        let job = Task<MariaDBLoad.Reply, any Error> { [load] in
+            defer { began.finish() }
+            return try await load.run(in: HostJobContext<MariaDBLoad.Event>(read: read))
+        }
+        for await _ in reading {}
+        #expect(HostFile.exists(directory["load/forum.stage"]))
+        job.cancel()
+        let fault = await #expect(throws: MariaDBLoad.Fault.self) { try await job.value }
+        #expect(fault?.reason == .unprepared)
+        #expect(!HostFile.exists(directory["load/forum.stage"]))
+    }
+
     @Test func `the check before a swap names a trigger, and changes nothing`() async throws {
         try await Forum.with { forum in
             let check = DatabaseReplacement(database: "forum", other: "copy", aside: "aside").check.input ?? ""

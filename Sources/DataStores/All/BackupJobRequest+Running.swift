@@ -20,18 +20,28 @@ extension BackupJobRequest: HostJob {
         return NoReply()
     }
 
-    /// SIGTERM cancels the job, so that it can remove its temporary data.
     package func run(log: JobLog) async throws {
-        let context = JobContext(request: self, log: log)
-        signal(SIGTERM, SIG_IGN)
-        let work = Task { try await BackupWork(context: context).perform() }
-        let termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
-        termination.setEventHandler { work.cancel() }
-        termination.resume()
-        defer { termination.cancel() }
-        guard case .failure(let error) = await work.result else { return }
-        throw work.isCancelled ? JobFailure(128 + Int(SIGTERM), "the job was stopped") : JobFailure(error)
+        let work = BackupWork(context: JobContext(request: self, log: log))
+        let stopped = JobFailure(128 + Int(SIGTERM), "the job was stopped")
+        do { try await untilTerminated(throwing: stopped) { try await work.perform() } } catch {
+            throw JobFailure(error)
+        }
     }
+}
+
+/// Runs `body`, and cancels it on SIGTERM, so that it can remove its temporary data.
+func untilTerminated<Value: Sendable>(
+    throwing stopped: any Error,
+    _ body: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+    signal(SIGTERM, SIG_IGN)
+    let work = Task<Value, any Error> { try await body() }
+    let termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
+    termination.setEventHandler { work.cancel() }
+    termination.resume()
+    defer { termination.cancel() }
+    let outcome = await withTaskCancellationHandler(operation: { await work.result }, onCancel: { work.cancel() })
+    do { return try outcome.get() } catch { throw work.isCancelled ? stopped : error }
 }
 
 private struct BackupWork: Sendable {

@@ -1,5 +1,6 @@
 import Engines
 import FoundationEssentials
+import Glibc
 import Hosts
 import Planning
 import Systems
@@ -8,9 +9,11 @@ import Systems
 extension LoadRun {
     private var ownClient: MariaDBClient { MariaDBClient(login: request.login, database: request.database) }
 
-    /// Runs the stored SQL. Returns whether the dump of the previous data stays.
+    /// Runs the stored SQL. Returns whether the dump of the previous data stays. It outlasts SIGTERM, so that it can
+    /// repair the database and remove its files.
     func commit() async throws -> Bool {
-        try await stage.locked { () -> Bool in
+        signal(SIGTERM) { _ in }
+        return try await stage.locked { () -> Bool in
             let before = try await Fault.reporting(.unprepared) { try await savePreviousData() }
             let root = LoadingAccount(for: "load", of: request.database, rights: Self.rootRights, on: live.server)
             let account: LoadingAccount? = request.asRoot ? root : nil

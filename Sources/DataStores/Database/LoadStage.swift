@@ -43,7 +43,8 @@ struct LoadStage: Sendable {
             }
             return try await body()
         } catch {
-            await remove()
+            // An unstructured task does not inherit the cancellation.
+            await Task { await remove() }.value
             throw error
         }
     }

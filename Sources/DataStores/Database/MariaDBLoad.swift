@@ -128,7 +128,9 @@ package struct MariaDBLoad: HostJob {
         var reply = Reply()
         do {
             switch action {
-            case .prepare(let source): reply.isEmpty = try await !run.prepare(source)
+            case .prepare(let source):
+                let stopped = Fault(.unprepared, "the job was stopped")
+                reply.isEmpty = try await untilTerminated(throwing: stopped) { try await !run.prepare(source) }
             case .commit: reply.keepsPreviousData = try await run.commit()
             case .discard: try await run.stage.locked { await run.stage.remove() }
             case .direct(let source): try await run.loadDirectly(source)
