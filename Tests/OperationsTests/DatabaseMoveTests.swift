@@ -31,6 +31,15 @@ import Testing
         }
     }
 
+    @Test func `a table whose history would be lost is refused before anything is copied`() async throws {
+        try await DatabasePair.with { pair in
+            try await pair.run("CREATE TABLE price (id INT PRIMARY KEY) WITH SYSTEM VERSIONING", on: pair.old)
+            let failure = await #expect(throws: Failure.self) { try await pair.move.follow() }
+            #expect(failure?.what.contains("system-versioned table price") == true)
+            #expect(try await pair.run("SHOW TABLES; SHOW ALL SLAVES STATUS", on: pair.estate) == [])
+        }
+    }
+
     @Test func `a new table is loaded before the outage, and different rows stop the move`() async throws {
         try await DatabasePair.with { pair in
             try await pair.move.copy()

@@ -82,6 +82,7 @@ struct MoveJob: Sendable {
         let side = try await runner.locate { try await lockEstate() }
         try await Rehearsal(context).removeLeftovers()
         if side == request.source {
+            try await databases.refuseVersionedTables()
             try await files.checkSpace()
             try await context.requireSpace(kilobytes: databases.kilobytesNeeded(), at: "/var/lib/mysql")
         }

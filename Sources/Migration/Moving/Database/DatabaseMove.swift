@@ -29,6 +29,21 @@ struct DatabaseMove: Sendable {
         return min(max(0, reported), 1 << 40)
     }
 
+    /// Throws if the source has system-versioned tables, because the dumps of a move have only their current rows.
+    func refuseVersionedTables() async throws {
+        for name in request.plan.databases {
+            let query = DatabaseTable.query(of: name) + " AND table_type = 'SYSTEM VERSIONED'"
+            guard let table = try await sql.rows(query, on: request.source).first?.first else { continue }
+            let copying = request.isBack ? "trivet db dump \(name)" : "trivet db load \(name) --from …"
+            throw Failure(
+                .refused,
+                "\(name) cannot move, because its system-versioned table \(table.visible) would lose its history",
+                next: "stop the application, copy the database with `\(copying)`, and remove it from the stack's "
+                    + "\(MovePlan.file). To give up the history instead, run `ALTER TABLE … DROP SYSTEM VERSIONING`."
+            )
+        }
+    }
+
     /// Copies the databases while the application runs, and keeps the copies current if the source is MariaDB.
     func copy() async throws {
         for replica in replicas {
@@ -111,6 +126,7 @@ struct DatabaseMove: Sendable {
                 next: "stop the application, and run `trivet db load \(name) --from …`"
             )
         }
+        try await refuseVersionedTables()
         try await copy()
     }
 
