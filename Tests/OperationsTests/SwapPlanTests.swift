@@ -105,6 +105,7 @@ import Testing
         func expectUntouched(after failures: [Failure]) {
             #expect(!failures.isEmpty, comment)
             #expect(restored == old, comment)
+            #expect(estate.now.stagedLoads.isEmpty, comment)
             #expect(isRunning, comment)
         }
 
@@ -139,6 +140,7 @@ import Testing
             #expect(restored == new, comment)
             #expect(isRunning, comment)
             #expect(originals.count == 3, comment)
+            #expect(state.stagedLoads.isEmpty, comment)
         }
     }
 
@@ -172,7 +174,8 @@ import Testing
         let trial = try await Trial(scenario, scenario.makeBench(), "\(scenario)")
         let declined = await trial.run(by: FakeOperator(agrees: { false }))
         trial.estate.change { $0.lock = "trivet apply" }
-        let locked = await trial.run()
+        // A load would wait for the lock.
+        let locked = await trial.run(edit: { $0.awaitsLock = false })
         #expect((declined + locked).map(\.kind) == [.declined, .locked])
         trial.expectUntouched(after: locked)
         trial.estate.change { $0.lock = nil }

@@ -59,7 +59,7 @@ struct DbLoadCommand: AsyncParsableCommand {
         // Piping SQL into the command counts as confirmation.
         let isPiped = file == nil && from == nil && !Terminal.isInteractive
         if let access = try await PostgresAccess.meant(context, database: database) {
-            return try await PostgresLoading(postgresSource(context), into: database, of: access).run(isAgreed: isPiped)
+            return try await access.load(postgresSource(context), into: database, isAgreed: isPiped)
         }
         let client = try DatabaseClient(context)
         try client.database(database)
@@ -77,7 +77,7 @@ struct DbLoadCommand: AsyncParsableCommand {
         return .file(descriptor, total: size, form: .init(file: file), name: file)
     }
 
-    private func postgresSource(_ context: OperationContext) async throws -> PostgresLoading.Source {
+    private func postgresSource(_ context: OperationContext) async throws -> PostgresLoadSource {
         guard !root, !direct else {
             let next = "to run SQL in the current database, pipe it to `trivet db shell \(database)`"
             throw Failure(.invalid, "--root and --direct apply only to MariaDB", next: next)

@@ -7,7 +7,7 @@ import Systems
 
 /// The step of `trivet db load` for PostgreSQL. It loads the dump beside the current database, and exchanges their names.
 struct PostgresLoadStep: SwapStep {
-    private let source: PostgresLoading.Source
+    private let source: PostgresLoadSource
     private let postgres: PostgresAccess
     private let primary: Host
     private let loaded: LoadedDatabase
@@ -16,7 +16,7 @@ struct PostgresLoadStep: SwapStep {
 
     private var name: String { loaded.replacement.name }
 
-    init(_ source: PostgresLoading.Source, into database: String, of postgres: PostgresAccess, on primary: Host) {
+    init(_ source: PostgresLoadSource, into database: String, of postgres: PostgresAccess, on primary: Host) {
         self.source = source
         self.postgres = postgres
         self.primary = primary

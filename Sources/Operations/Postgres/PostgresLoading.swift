@@ -4,34 +4,27 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Loads a dump into a new PostgreSQL database, and then swaps that with the current one.
-package struct PostgresLoading: Workflow {
-    package enum Source: Sendable {
-        /// An open file descriptor, with its size if known.
-        case file(Int32, total: Int?)
-        case server(PostgresURL, password: Secret)
-    }
+package enum PostgresLoadSource: Sendable {
+    /// An open file descriptor, with its size if known.
+    case file(Int32, total: Int?)
+    case server(PostgresURL, password: Secret)
+}
 
-    private let access: PostgresAccess
-    private let source: Source
-    private let database: String
-
-    package var context: OperationContext { access.context }
-
-    package init(_ source: Source, into database: String, of access: PostgresAccess) throws {
-        guard access.spec.database(named: database) != nil else {
-            throw Failure.unknown("the estate has no database", [database], among: access.estate.databaseNames)
-        }
-        self.access = access
-        self.source = source
-        self.database = database
-    }
-
+extension PostgresAccess {
+    /// Loads a dump into a new database, and then swaps that with the current one.
+    ///
     /// - Parameter isAgreed: whether the operator has agreed to the load by piping SQL into the command.
-    package func run(isAgreed: Bool) async throws {
-        let step = PostgresLoadStep(source, into: database, of: access, on: try await access.primary())
+    package func load(_ source: PostgresLoadSource, into database: String, isAgreed: Bool) async throws {
+        try await plan(loading: source, into: database, isAgreed: isAgreed).run(in: context)
+    }
+
+    func plan(loading source: PostgresLoadSource, into database: String, isAgreed: Bool) async throws -> SwapPlan {
+        guard spec.database(named: database) != nil else {
+            throw Failure.unknown("the estate has no database", [database], among: estate.databaseNames)
+        }
+        let step = PostgresLoadStep(source, into: database, of: self, on: try await primary())
         let question = "The dump will replace the whole database \(database), whose data is kept under another name."
-        let plan = SwapPlan(
+        return SwapPlan(
             subject: database,
             command: "trivet db load",
             question: isAgreed ? nil : "\(question) Load it?",
@@ -39,7 +32,6 @@ package struct PostgresLoading: Workflow {
             steps: [step],
             awaitsLock: true
         )
-        try await plan.run(in: context)
     }
 }
 

@@ -59,7 +59,7 @@ extension FakeEstate.State {
         databases.contains(sql.bytes(after: "table_schema = '")?.bytes(before: "'") ?? "")
     }
 
-    private mutating func rename(_ name: String, to new: String) {
+    mutating func rename(_ name: String, to new: String) {
         if restored.remove(name) != nil { restored.insert(new) }
     }
 

@@ -53,6 +53,10 @@ final class FakeEstate: HostAccess {
         var databases: Set<String> = []
         /// The volumes and databases whose content comes from a backup.
         var restored: Set<String> = []
+        /// Whether ``databases`` are PostgreSQL's.
+        var hasPostgres = false
+        /// The tokens of MariaDB's loads whose SQL is stored on a host.
+        var stagedLoads: Set<String> = []
         /// The record of the last restore of a stack, by host.
         var lastRestores: [String: String] = [:]
         /// So often a volume cannot be replaced yet.
@@ -131,6 +135,7 @@ final class FakeEstate: HostAccess {
                 CommandResult(status: 0, output: "boot\(state.boots[host] ?? 1)")
             case _ where command.arguments.contains("trivet-restores"): state.lastRestore(command, on: host)
             case "systemctl" where command == HostReboot.reboot: state.reboot(host)
+            case _ where state.hasPostgres && "\(command)".contains("psql"): try state.psql(command)
             case _ where command.input?.contains("RENAME TABLE") == true: state.exchangeTables(command.input ?? "")
             case _ where command.input?.contains("SELECT why") == true:
                 CommandResult(status: 0, output: state.swapObstacle)
@@ -331,6 +336,7 @@ extension FakeEstate {
             HostStatus(name: host, address: "", answered: !state.down.contains(host), docker: "27")
         }
         var status = EstateStatus(estate: "tern", at: Date(), hosts: hosts, services: [], routes: [])
+        status.postgres = state.postgresStatus
         guard !state.databases.isEmpty else { return status }
         let synced = HostDatabase(unit: .running, live: .init(isPrimary: true, position: .init("cluster", 1)))
         status.database = DatabaseStatus(DatabaseCluster(engine: .galera, members: []), hosts: [:])

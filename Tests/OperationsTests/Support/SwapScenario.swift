@@ -12,20 +12,23 @@ import Workspace
 /// The commands that replace data, each with the plan that it makes on a ``FakeEstate``.
 enum SwapScenario: CaseIterable, Sendable {
     case volume, database, restoredVolume, dump, stack, undo, rollback, move, moveBack
+    case load, directLoad, postgresLoad
 
     static let night = Date(timeIntervalSince1970: 1_700_000_000)
     private static let volumes = ["forum_pages", "forum_media"]
 
     private var isMove: Bool { self == .move || self == .moveBack }
+    private var isLoad: Bool { self == .load || self == .directLoad || self == .postgresLoad }
 
     /// A service that the swap stops, or nil if it stops none.
-    var heldService: String? { self == .database ? nil : self == .dump ? "site_web" : "forum_web" }
+    var heldService: String? { self == .database || isLoad ? nil : self == .dump ? "site_web" : "forum_web" }
 
     /// The data that the swap changes. ``FakeEstate/State/restored`` tells which of it has the new content.
     var data: Set<String> {
         switch self {
         case .volume, .restoredVolume: ["forum_pages"]
-        case .database: ["forum"]
+        case .database, .postgresLoad: ["forum"]
+        case .load, .directLoad: ["tables of forum"]
         case .dump: ["site_db"]
         case .stack, .undo, .rollback: ["forum", "forum_pages", "forum_media"]
         case .move: ["step 0", "step 1"]
@@ -40,8 +43,9 @@ enum SwapScenario: CaseIterable, Sendable {
             services: { web: { image: "web:1", volumes: ["pages:/pages", "media:/media"]\(environment) }\(server) }
             volumes: { pages: {}, media: {} }
             """
+        let engine = isMove || self == .postgresLoad ? "postgres" : "database"
         let estate = """
-            \(isMove ? "postgres" : "database"): { databases: { forum: { password: !secret forum } } }
+            \(engine): { databases: { forum: { password: !secret forum } } }
             backup: sftp:box@backup.invalid:/trivet
             stacks: { forum: { compose: forum.yaml } }
 
@@ -69,6 +73,7 @@ enum SwapScenario: CaseIterable, Sendable {
             state.volumes = Set(Self.volumes + ["spare_volume"])
             state.databases = ["forum", "spare_database"]
             state.restored = ["spare_volume", "spare_database"]
+            state.hasPostgres = self == .postgresLoad
             state.updates = [unit]
             state.offers = [BackupItem(.users)]
             state.backupSettings = settings
@@ -97,6 +102,7 @@ enum SwapScenario: CaseIterable, Sendable {
                 job: .init(estate, before: "stage: loaded", after: "stage: swapped\nEND 2 0")
             )
         }
+        if isLoad { context.programs = LoadJobs(estate: estate) }
         var plan = try await makePlan(on: estate, context)
         edit(&plan)
         try await plan.run(in: context)
@@ -129,7 +135,22 @@ enum SwapScenario: CaseIterable, Sendable {
             guard let last = state.updates[0].last, let point = last.mark else { throw Self.unfit }
             return try await DataRollback(context: context, unit: state.updates[0], last: last, point: point).plan()
         case .move, .moveBack: return try await makeMovePlan(on: estate, context)
+        case .load, .directLoad, .postgresLoad: return try await makeLoadPlan(context)
         }
+    }
+
+    private func makeLoadPlan(_ context: OperationContext) async throws -> SwapPlan {
+        let password = Secret("a-password-for-the-old-server")
+        if self == .postgresLoad {
+            let url = try PostgresURL("postgres://forum@old.invalid/forum")
+            let source = PostgresLoadSource.server(url, password: password)
+            return try await PostgresAccess(context).plan(loading: source, into: "forum", isAgreed: false)
+        }
+        let server = try DatabaseSource("mysql://forum@old.invalid/forum")
+        let load = MariaDBLoad(database: "forum", owner: "forum", login: [], asRoot: false)
+        let host = try context.workspace.estate().hosts[0]
+        return DatabaseLoading(load, of: .server(server, password: password), on: host, isDirect: self == .directLoad)
+            .plan(isAgreed: false)
     }
 
     private static var unfit: Failure { Failure(.invalid, "the estate does not fit the scenario") }
