@@ -79,6 +79,7 @@ extension DatabaseLoading: SwapStep {
     private mutating func perform(_ action: MariaDBLoad.Action, via access: SwapAccess) async
         -> Result<MariaDBLoad.Reply, Failure>
     {
+        let total: Int? = if case .file(_, let total, _, _) = source { total } else { nil }
         let report = self.report ?? LoadReport(total: total, line: access.dialogue.makeProgressLine())
         self.report = report
         defer { report.line.finish() }
@@ -120,11 +121,6 @@ extension DatabaseLoading: SwapStep {
         }
     }
 
-    private var total: Int? {
-        guard case .file(_, let total, _, _) = source else { return nil }
-        return total
-    }
-
     private var name: String {
         switch source {
         case .file(_, _, _, let name): name
@@ -140,9 +136,7 @@ extension DatabaseClient {
         asRoot: Bool,
         isDirect: Bool,
         isAgreed: Bool
-    )
-        async throws
-    {
+    ) async throws {
         let host = try server(try await status())
         let load = MariaDBLoad(
             database: database,
@@ -150,8 +144,7 @@ extension DatabaseClient {
             login: asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database),
             asRoot: asRoot
         )
-        try await DatabaseLoading(load, of: source, on: host, isDirect: isDirect).plan(isAgreed: isAgreed).run(
-            in: context
-        )
+        let step = DatabaseLoading(load, of: source, on: host, isDirect: isDirect)
+        try await step.plan(isAgreed: isAgreed).run(in: context)
     }
 }

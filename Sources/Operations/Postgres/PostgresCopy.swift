@@ -151,13 +151,7 @@ struct PostgresCopy: Workflow {
         let lost = PostgresTransfer.lost
         guard sourceHost != targetHost else {
             let job = PostgresTransfer(from: source, to: target, on: targetHost.name)
-            return try await runJob(
-                job,
-                on: targetHost,
-                stopping: isStopping,
-                ifLost: lost,
-                onEvent: { report.add($0) }
-            )
+            return try await runJob(job, on: targetHost, stopping: isStopping, ifLost: lost) { report.add($0) }
         }
         let sending = PostgresTransfer(from: source, to: .output, on: sourceHost.name)
         let receiving = PostgresTransfer(from: .input, to: target, on: targetHost.name)

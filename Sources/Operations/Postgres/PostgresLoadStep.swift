@@ -71,13 +71,7 @@ struct PostgresLoadStep: SwapStep {
         case .server(let url, let password):
             let server = PostgresTransfer.Source.server(url: url.text, password: password.reveal())
             let job = PostgresTransfer(from: server, to: loaded.target, on: primary.name)
-            return try await access.runJob(
-                job,
-                on: primary,
-                stopping: stopping,
-                ifLost: lost,
-                onEvent: { report.add($0) }
-            )
+            return try await access.runJob(job, on: primary, stopping: stopping, ifLost: lost) { report.add($0) }
         }
     }
 

@@ -51,7 +51,7 @@ struct DatabaseMove: Sendable {
             guard try await isReplicated(name) else {
                 let isFromMySQL = try await !canReplicate()
                 try await context.step("\(name): loaded") {
-                    try await transfer(of: replica).loadOnce(isFromMySQL: isFromMySQL)
+                    try await DumpTransfer(sql: sql, database: name).loadOnce(isFromMySQL: isFromMySQL)
                 }
                 let reason = isFromMySQL ? "MySQL cannot be replicated" : "Only one database can be replicated"
                 context.say("\(reason), so the outage includes loading \(name) once more.")
@@ -89,26 +89,26 @@ struct DatabaseMove: Sendable {
     func finalSync() async throws -> [String: TableChecksums] {
         var checksums: [String: TableChecksums] = [:]
         for replica in replicas {
-            let tables = try await sql.tables(of: replica.database, on: request.source)
+            let name = replica.database
+            let tables = try await sql.tables(of: name, on: request.source)
             if let status = try await replica.status() {
                 try await replica.catchUp(stallSeconds: Self.outageStallSeconds)
-                if let filter = ReplicationFilter(database: replica.database, status: status) {
-                    try await transfer(of: replica).loadObjects(omittedBy: filter, from: tables)
+                if let filter = ReplicationFilter(database: name, status: status) {
+                    try await DumpTransfer(sql: sql, database: name).loadObjects(omittedBy: filter, from: tables)
                 }
-            } else if try await isReplicated(replica.database) {
-                throw Failure(.failed, "\(replica.database) is no longer replicating", next: MoveContext.again)
+            } else if try await isReplicated(name) {
+                throw Failure(.failed, "\(name) is no longer replicating", next: MoveContext.again)
             } else {
                 var reloading = sql
                 // Other programs can write to the old server, so its tables are always kept.
-                reloading.disposableDatabases = request.isBack ? [] : [replica.database]
-                let transfer = DumpTransfer(sql: reloading, database: replica.database)
-                try await transfer.loadOnce(isFromMySQL: !canReplicate())
+                reloading.disposableDatabases = request.isBack ? [] : [name]
+                try await DumpTransfer(sql: reloading, database: name).loadOnce(isFromMySQL: !canReplicate())
             }
-            let comparison = try await TableComparison(sql: sql, database: replica.database).compare(tables)
+            let comparison = try await TableComparison(sql: sql, database: name).compare(tables)
             // After a difference, this makes the next attempt start from a new dump.
             try await replica.stop()
             if let difference = comparison.difference { throw difference }
-            checksums[replica.database] = comparison.source
+            checksums[name] = comparison.source
         }
         return checksums
     }
@@ -165,10 +165,6 @@ struct DatabaseMove: Sendable {
 
     func closeRelays() async throws {
         for side in MoveSide.allCases { try await ReplicationRelay(sql: sql, replica: side).close() }
-    }
-
-    private func transfer(of replica: DatabaseReplica) -> DumpTransfer {
-        DumpTransfer(sql: sql, database: replica.database)
     }
 
     /// A source accepts only one connection from each replica server, so only the first database is replicated.
