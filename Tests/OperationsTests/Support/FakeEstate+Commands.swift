@@ -51,4 +51,25 @@ extension FakeEstate {
         }
         return CommandResult(status: 0)
     }
+
+    /// The requests that get an empty object and change no state. Their callers ignore the response, or do without it.
+    private static let silentRequests: [String] = [
+        "POST /v1/events", "POST /v1/estate/backups/wishes",
+        // Reboots
+        "POST /v1/database/leave", "POST /v1/postgres/leave", "GET /v1/routes",
+        // Applies and deployments
+        "POST /v1/console/operator-links", "GET /v1/space", "GET /v1/table", "GET /v1/estate/edge",
+        "GET /v1/failing-checks", "GET /v1/volume-groups/supported", "GET /v1/tasks/",
+        // The rotation of the login key
+        "POST /v1/console/probe-pass",
+    ]
+
+    /// Fails the test unless the request is known.
+    static func respondWithoutEffect(to request: AgentRequest) -> String {
+        let text = "\(request.method) \(request.path.bytes(before: "?"))"
+        if !silentRequests.contains(where: { $0.hasByteSuffix("/") ? text.hasBytePrefix($0) : text == $0 }) {
+            Issue.record("FakeEstate does not know this request. Model it, or add it to silentRequests: \(text)")
+        }
+        return "{}"
+    }
 }

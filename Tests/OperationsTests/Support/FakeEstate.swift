@@ -206,7 +206,7 @@ final class FakeEstate: HostAccess {
                 return try text(VolumeReply(path: "/srv/\(fill.volume)"))
             case _ where request.path.hasPrefix("/v1/volumes/snapshots?"):
                 return try text(VolumeReply(snapshots: state.snapshots))
-            default: return "{}"
+            default: return Self.respondWithoutEffect(to: request)
             }
         }
     }
