@@ -22,10 +22,8 @@ extension BackupJobRequest: HostJob {
 
     package func run(log: JobLog) async throws {
         let work = BackupWork(context: JobContext(request: self, log: log))
-        let stopped = JobFailure(128 + Int(SIGTERM), "the job was stopped")
-        do { try await untilTerminated(throwing: stopped) { try await work.perform() } } catch {
-            throw JobFailure(error)
-        }
+        let stop = JobFailure(128 + Int(SIGTERM), "the job was stopped")
+        do { try await untilTerminated(throwing: stop) { try await work.perform() } } catch { throw JobFailure(error) }
     }
 }
 

@@ -9,8 +9,7 @@ import Systems
 extension LoadRun {
     private var ownClient: MariaDBClient { MariaDBClient(login: request.login, database: request.database) }
 
-    /// Runs the stored SQL. Returns whether the dump of the previous data stays. It outlasts SIGTERM, so that it can
-    /// repair the database and remove its files.
+    /// Runs the stored SQL to its end, even after SIGTERM. Returns whether the dump of the previous data stays.
     func commit() async throws -> Bool {
         signal(SIGTERM) { _ in }
         return try await stage.locked { () -> Bool in
