@@ -257,7 +257,8 @@ private struct Forum {
                 CREATE DEFINER = gone@localhost VIEW v AS SELECT MAX(id) FROM post;
                 CREATE DEFINER = gone@localhost TRIGGER plus BEFORE INSERT ON post FOR EACH ROW SET NEW.id = NEW.id + 1;
                 """
-            #expect(try await forum.load("echo '\(sql)'", asRoot: true) == nil)
+            let failure = try await forum.load("echo '\(sql)'", asRoot: true)
+            #expect(failure == nil)
             #expect(try await forum.run("INSERT INTO post VALUES (3); SELECT * FROM v; \(Forum.loaders)") == ["4"])
         }
     }
