@@ -251,7 +251,8 @@ private struct Forum {
         }
     }
 
-    @Test func `objects whose definer does not exist belong to the database's user after a load as root`() async throws {
+    @Test func `objects whose definer does not exist belong to the database's user after a load as root`() async throws
+    {
         try await Forum.with { forum in
             let sql = """
                 CREATE DEFINER = gone@localhost VIEW v AS SELECT MAX(id) FROM post;

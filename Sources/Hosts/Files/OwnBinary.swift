@@ -18,7 +18,7 @@ package enum OwnBinary {
         throw Failure(
             .refused,
             "this program comes from a plain `swift build`, and needs Swift's libraries, which hosts do not have",
-            next: "run `scripts/build --quick` for a lab or `scripts/build` for servers, and use the program that it names"
+            next: "run `scripts/build --quick` for a lab or `scripts/build` for servers, and use its program"
         )
     }
 

@@ -63,7 +63,7 @@ struct LoadMessages {
             Failure(
                 .invalid,
                 "\(source) is not UTF-8 text, and names no other character set",
-                next: "save it as UTF-8 instead of UTF-16 or Latin-1, or start it with a line such as `SET NAMES latin1;`"
+                next: "save it as UTF-8 instead of UTF-16 or Latin-1, or start it with `SET NAMES latin1;`"
             )
         case .noZstd:
             Failure(
