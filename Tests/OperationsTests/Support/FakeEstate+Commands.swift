@@ -59,6 +59,7 @@ extension FakeEstate {
         "POST /v1/database/leave", "POST /v1/postgres/leave", "GET /v1/routes",
         // Applies and deployments
         "POST /v1/console/operator-links", "GET /v1/space", "GET /v1/table", "GET /v1/estate/edge",
+        "GET /v1/edge/rules",
         "GET /v1/failing-checks", "GET /v1/volume-groups/supported", "GET /v1/tasks/",
         // The rotation of the login key
         "POST /v1/console/probe-pass",
