@@ -65,6 +65,18 @@ import Timeouts
         #expect(all == ["its agent is starting or stopping MariaDB"])
     }
 
+    @Test func `a synced member copies the record of a restart that left another one out`() async throws {
+        let fork = HostDatabase.Fork(from: HostDatabase.Position("abc", 5), without: ["c"])
+        let world = try MemberWorld {
+            $0.look = MemberWorld.running(9)
+            $0.others = ["b": MemberWorld.running(9)]
+            $0.others["b"]?.forks = [fork]
+        }
+        await world.makeController().pass()
+        let commands: [Command] = RecordedCommands.current.all
+        #expect(commands == [DatabaseCommands.note([fork])])
+    }
+
     @Test func `a restart records whom it leaves out, and must begin before its votes expire`() async throws {
         let world = try MemberWorld { $0.look = MemberWorld.down(9) }
         let request = DatabaseRecoveryRequest(without: ["b", "c"], isForced: true, who: "ada")

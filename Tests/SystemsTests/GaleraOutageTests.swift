@@ -140,6 +140,18 @@ import Testing
         }
     }
 
+    @Test func `two members whose last views share a number but not their members are no majority`() {
+        var world = Self.majority
+        world.hosts["a"]?.routersConfirm = true
+        world.hosts["b"]?.view = Self.view(["u1", "u2", "u4"], own: "u2")
+        world.leaderless = 10_000
+        guard case .decide(let failure) = world.agents() else {
+            Issue.record("they did not wait")
+            return
+        }
+        #expect(failure.what.contains("are not a majority"))
+    }
+
     @Test func `manual action is not requested while hosts may still be starting`() {
         var world = GaleraWorld(hosts: ["a": .down(7)])
         world.leaderless = 14

@@ -50,6 +50,24 @@ import Testing
         #expect(world.agents() == .act([.leave(host: "b", reason: "it is frozen and blocks the other members")]))
     }
 
+    @Test func `a member that holds up the others is no donor even while it makes progress`() {
+        var world = GaleraWorld(hosts: ["a": .synced(), "b": .down(100), "c": .synced()], writer: "a")
+        world.hosts["c"]?.holdsUp = true
+        world.hosts["c"]?.idleSeconds = 0
+        #expect(world.agents() == .act([.join(host: "b", donors: ["a"])]))
+    }
+
+    @Test func `a joining member is stopped once it makes no progress beside a frozen one`() {
+        var world = GaleraWorld(hosts: ["a": .synced(400), "b": .synced(100), "c": HostDatabase(unit: .starting)])
+        world.hosts["b"]?.holdsUp = true
+        world.hosts["b"]?.idleSeconds = 60
+        world.hosts["c"]?.idleSeconds = 0
+        #expect(world.agents() == .wait("c to be synced with the others"))
+        world.hosts["c"]?.idleSeconds = 60
+        let reason = "it may be waiting for data from b, which is frozen"
+        #expect(world.agents() == .act([.stop(host: "c", reason: reason)]))
+    }
+
     @Test func `after an outage the others wait for a long crash recovery`() {
         let world = GaleraWorld(hosts: ["a": .down(90), "b": .down(90), "c": .recovering(forks: [])], leaderless: 3600)
         #expect(world.agents() == .wait("c to recover from a crash"))
