@@ -48,6 +48,7 @@ import Testing
         ("\u{FEFF}-- MySQL dump 10.13\r\nDO 0;\r\n", true, false),
         ("/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;\nDO 0;\n", true, false),
         ("DROP TABLE t;\nINSERT INTO t VALUES\n(1)", true, false), ("INSERT INTO t VALUES (1)", true, true),
+        ("DROP TABLE t;\nCREATE TABLE t (id INT)", true, true),
     ])
     func `an outline tells empty SQL and a dump without its last line`(
         sql: String,

@@ -255,7 +255,8 @@ private struct Forum {
     {
         try await Forum.with { forum in
             let sql = """
-                CREATE DEFINER = gone@localhost VIEW v AS SELECT MAX(id) FROM post;
+                CREATE DEFINER = gone@localhost VIEW w AS SELECT MAX(id) AS id FROM post;
+                CREATE DEFINER = gone@localhost VIEW v AS SELECT id FROM w;
                 CREATE DEFINER = gone@localhost TRIGGER plus BEFORE INSERT ON post FOR EACH ROW SET NEW.id = NEW.id + 1;
                 """
             let failure = try await forum.load("echo '\(sql)'", asRoot: true)

@@ -54,16 +54,21 @@ struct LoadingAccount: Sendable {
     /// again, so that root never runs foreign SQL.
     private func handOver(to target: LoadTarget, notes: LoadNotes) async throws {
         let definers: [String] = try await target.missingDefiners() + ["\(user)@localhost"]
-        let objects = try await target.objects(dependingOn: definers)
-        guard !objects.isEmpty else { return }
-        try await create()
-        var statements: [UInt8] = []
-        for object in objects {
-            if let sql = try? await redefinition(of: object, from: definers, to: target.account) { statements += sql }
+        var objects = try await target.objects(dependingOn: definers)
+        if !objects.isEmpty { try await create() }
+        // A view can only be created again after the views that it reads.
+        while !objects.isEmpty {
+            var statements: [UInt8] = []
+            for object in objects {
+                if let sql = try? await redefinition(of: object, from: definers, to: target.account) {
+                    statements += sql
+                }
+            }
+            try await client.tolerating(.anything) { notes.add($0) }.load { try await $0.write(statements) }
+            let left = try await target.objects(dependingOn: definers)
+            guard left.count < objects.count else { throw JobFailure("") }
+            objects = left
         }
-        let forcing = client.tolerating(.anything) { notes.add($0) }
-        try await forcing.load { try await $0.write(statements) }
-        guard try await target.objects(dependingOn: definers).isEmpty else { throw JobFailure("") }
     }
 
     /// Returns SQL that creates an object again in its own SQL mode and character set, and for `owner` if it belonged
@@ -80,9 +85,7 @@ struct LoadingAccount: Sendable {
         if object.kind != "event" { fields.insert(ArraySlice("SYSTEM".utf8), at: 2) }
         guard fields.count >= 6 else { return [] }
         var text = Array(fields[3].dropFirst("CREATE ".utf8.count))
-        if let definer = Definer(in: text[...]), definers.contains(where: { $0.hasBytePrefix("\(definer.user)@") }) {
-            text = definer.replaced(by: owner)
-        }
+        if let definer = Definer(in: text[...]), definers.contains(definer.name) { text = definer.replaced(by: owner) }
         // The client has escaped the text as an SQL string needs it, except for its quotes.
         text.replace(Array("'".utf8), with: Array("''".utf8))
         let value = { (index: Int) in Quote.sqlString(String(decoding: fields[index], as: UTF8.self)) }

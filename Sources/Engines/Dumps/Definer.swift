@@ -6,18 +6,18 @@ package struct Definer {
 
     private let text: ArraySlice<UInt8>
     private let account: Range<Int>
-    /// The user's name without quotes.
-    package let user: String
+    /// The account without quotes, as in `root@localhost`.
+    package let name: String
 
     /// Finds the clause in the beginning of a definition. Nothing before it is quoted, so a string cannot pass for it.
     package init?(in text: ArraySlice<UInt8>) {
         let head = text.prefix { !Self.quotes.contains($0) }
         guard let start = head.firstRange(of: Self.keyword)?.upperBound else { return nil }
-        let name = Self.name(at: text[start...])
-        guard text[name.endIndex...].first == UInt8(ascii: "@") else { return nil }
+        let user = Self.name(at: text[start...])
+        guard text[user.endIndex...].first == UInt8(ascii: "@") else { return nil }
         self.text = text
-        account = start..<Self.name(at: text[(name.endIndex + 1)...]).endIndex
-        user = String(decoding: name.filter { !Self.quotes.contains($0) }, as: UTF8.self)
+        account = start..<Self.name(at: text[(user.endIndex + 1)...]).endIndex
+        name = String(decoding: text[account].filter { !Self.quotes.contains($0) }, as: UTF8.self)
     }
 
     /// Returns the definition with another account, which must be quoted for SQL.

@@ -13,6 +13,8 @@ package struct DumpOutline: Sendable {
     private var isCharacterSetSaved = false
     private var namesCharacterSet = false
     private var dropsTable = false
+    /// Whether rows have been inserted since the last `CREATE`.
+    private var isInserting = false
     private var endsAfterRow = false
     private var lineCount = 0
     /// The size of the SQL in bytes.
@@ -26,7 +28,9 @@ package struct DumpOutline: Sendable {
     package init() {}
 
     /// Whether each dump has its end. Only that proves that it was whole before it was compressed or piped.
-    package var isComplete: Bool { openDumps <= 0 && !isCharacterSetSaved && !(dropsTable && endsAfterRow) }
+    package var isComplete: Bool {
+        openDumps <= 0 && !isCharacterSetSaved && !(dropsTable && isInserting && endsAfterRow)
+    }
 
     package mutating func read(_ bytes: [UInt8]) {
         size += bytes.count
@@ -50,6 +54,8 @@ package struct DumpOutline: Sendable {
         }
         switch line.bytes.first {
         case UInt8(ascii: "-"): return read(comment: line)
+        case UInt8(ascii: "C") where line.starts(with: "CREATE "): isInserting = false
+        case UInt8(ascii: "I"), UInt8(ascii: "R"): isInserting = true
         case UInt8(ascii: "D"): dropsTable = dropsTable || line.starts(with: "DROP TABLE ")
         case UInt8(ascii: "/") where line.starts(with: Self.saving): isCharacterSetSaved = true
         case UInt8(ascii: "/") where line.starts(with: Self.restoring): isCharacterSetSaved = false

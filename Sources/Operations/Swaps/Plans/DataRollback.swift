@@ -57,10 +57,10 @@ struct DataRollback: Workflow {
         let swap = PendingSwap.rollback(of: unit.name, items: point.items, stacks: stacks)
         return try await withStoreAccess { access in
             let services = try await access.services()
-            try point.requireCoverage(of: unit, among: services)
             let hold = try ServiceHold(for: swap, among: services) { (all: [Docker.Service]) -> [String] in
                 all.filter { swap.affects($0) && !$0.isJob }.map(\.spec.name)
             }
+            if hold.earlier == nil { try point.requireCoverage(of: unit, among: services) }
             let kept: String = point.items.map { replacement(of: $0.name).aside }.joined(separator: ", ")
             return SwapPlan(
                 subject: unit.name,
