@@ -36,8 +36,9 @@ extension SwarmSample {
         #expect(Self.judge(Self.services(update: "updating", replicas: 1), tasks) == .waiting("web to stay up"))
     }
 
-    @Test func `the network of a removed stack of the same name is no failure of the new one`() {
-        let words = "invalid config for network site_default: no configured subnet contains IP address 10.201.4.6"
+    @Test(arguments: ["contains IP address", "or ip-range contain the IP address"])
+    func `the network of a removed stack of the same name is no failure of the new one`(wording: String) {
+        let words = "invalid config for network site_default: no configured subnet \(wording) 10.201.4.6"
         let tasks = ["1", "2"].map { SwarmSample.task($0, "rejected", desired: "shutdown", error: words) }
         #expect(Self.judge(Self.services(), tasks) == .waiting("web 0 of 2"))
     }

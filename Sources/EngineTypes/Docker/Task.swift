@@ -122,7 +122,7 @@ extension Docker.Task {
         case containerGone = "No such container"
         case constraintNoLongerMet = "no longer meets"
         case missingPlugin = "missing plugin"
-        case addressOutsideSubnet = "no configured subnet contains IP address"
+        case addressOutsideSubnet = "no configured subnet"
 
         package init?(error: String) {
             guard let cause = Self.allCases.first(where: { $0.matches(error) }) else { return nil }
