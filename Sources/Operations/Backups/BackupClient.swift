@@ -73,7 +73,11 @@ package struct BackupClient: Workflow {
 
     /// Runs the job on the least loaded host and waits for it to finish.
     func perform(_ job: BackupJob) async throws -> BackupRecord {
-        let able = try await report().hosts.filter { host in job.item.map(host.offers.contains) ?? true }
+        var able = try await report().hosts.filter { host in job.item.map(host.offers.contains) ?? true }
+        // A restore replays the longest log, so its test does too.
+        if job.item?.kind == .postgresBase, let start = able.compactMap(\.postgresChanges).min() {
+            able = able.filter { $0.postgresChanges == start }
+        }
         guard let host = able.min(by: { $0.burden < $1.burden })?.host else {
             throw Failure(
                 .refused,
