@@ -254,9 +254,11 @@ private struct Forum {
     @Test func `objects whose definer does not exist belong to the database's user after a load as root`() async throws
     {
         try await Forum.with { forum in
+            // A dump creates a stand-in for each view, and then the real views in the order of their names.
             let sql = """
-                CREATE DEFINER = gone@localhost VIEW w AS SELECT MAX(id) AS id FROM post;
+                CREATE VIEW w AS SELECT 1 AS id;
                 CREATE DEFINER = gone@localhost VIEW v AS SELECT id FROM w;
+                CREATE OR REPLACE DEFINER = gone@localhost VIEW w AS SELECT MAX(id) AS id FROM post;
                 CREATE DEFINER = gone@localhost TRIGGER plus BEFORE INSERT ON post FOR EACH ROW SET NEW.id = NEW.id + 1;
                 """
             let failure = try await forum.load("echo '\(sql)'", asRoot: true)
