@@ -76,7 +76,7 @@ extension EndToEnd.Updates {
             try await lab.trivet("update", "rollback", "shop").expect(0)
             #expect(try await lab.shop() == "one")
             let messages = try await phone.messages().filter { $0.contains("shop_web") }
-            #expect(messages.count == 3)
+            #expect(messages.count == 3, "\(messages)")
         }
         try await phone.stop()
     }

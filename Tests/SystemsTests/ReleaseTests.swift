@@ -139,6 +139,21 @@ struct ReleaseTests {
         #expect(memory.refusals.isEmpty)
     }
 
+    @Test mutating func `an interrupted release is tried once more, unless a later one waits`() throws {
+        let lost = UpdateTrial.Verdict.rollBack(reason: "its host was lost", isSure: false)
+        try ask("2")
+        for phase in [Release.Phase.queued, .failed] {
+            try start()
+            try conclude(lost, Self.passed)
+            #expect(phases == [phase])
+        }
+        try ask("3")
+        try start()
+        try ask("4")
+        try conclude(lost, Self.passed)
+        #expect(phases == [.failed, .failed, .queued])
+    }
+
     @Test mutating func `the latest release replaces one that waits, even under the same tag`() throws {
         try ask("latest", digest: "a")
         let run = try start()

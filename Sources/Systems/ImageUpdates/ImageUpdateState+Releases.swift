@@ -111,6 +111,17 @@ extension ImageUpdateState {
         }
     }
 
+    /// Queues an interrupted release once more, unless a later one waits or its token has been revoked.
+    mutating func requeue(_ number: Int?, of unit: String, now: Date) -> Bool {
+        guard let index = releases?.lastIndex(where: { $0.unit == unit }), let release = releases?[index],
+            release.number == number, release.phase == .running, release.wasTried == nil, !release.id.isEmpty
+        else { return false }
+        releases?[index].phase = .queued
+        releases?[index].since = now
+        releases?[index].wasTried = true
+        return true
+    }
+
     /// Records a release's result. The first result stands, even if an operator rolls the image back later.
     package mutating func settle(_ number: Int?, as phase: Release.Phase, _ outcome: String, now: Date) {
         guard let index = releases?.firstIndex(where: { $0.number == number && !$0.isOver }) else { return }
@@ -127,6 +138,7 @@ extension ImageUpdateState.Offer {
         self.init(from: unit.image, image: release.image, since: release.since, old: old, new: release.facts)
         isAsked = true
         isTold = true
+        wasTried = release.wasTried ?? false
         self.release = release.number
     }
 }

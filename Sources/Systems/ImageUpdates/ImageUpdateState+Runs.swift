@@ -164,7 +164,10 @@ extension ImageUpdateState {
             )
         }
         let isLive = stranded == nil && run.failure == nil
-        settle(run.offer.release, as: isLive ? .live : .failed, outcome, now: now)
+        let isInterrupted = !isLive && stranded == nil && refusal(of: run.offer.image, in: run.stack) == nil
+        if !isInterrupted || !requeue(run.offer.release, of: unit, now: now) {
+            settle(run.offer.release, as: isLive ? .live : .failed, outcome, now: now)
+        }
         run.outcome = outcome
         run.phase = .over
         run.known = []

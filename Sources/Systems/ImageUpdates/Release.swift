@@ -19,6 +19,8 @@ package struct Release: Sendable, Equatable, Codable {
     /// The time at which the release entered its phase.
     package var since: Date
     package var outcome: String?
+    /// Whether a first attempt was interrupted, for example by the loss of a host.
+    package var wasTried: Bool?
 
     package var isOver: Bool { phase == .live || phase == .failed }
     /// The name under which events show the caller.
