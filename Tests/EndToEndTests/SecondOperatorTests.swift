@@ -82,7 +82,7 @@ extension EndToEnd.Updates {
             .says("Done.")
             try await asAnn("stat --format %U ../secrets.yaml.age").says("ann")
             // A host's firewall keeps containers on the bridge from SSH, so that console has no data to show.
-            for (network, words) in ["host": "weather-watch", "bridge": "<html"] {
+            for (network, words) in ["host": "weather-watch", "bridge": "No host has responded yet"] {
                 try await asAnn(Self.consoleVisit(network: network)).expect(0).says(words)
             }
             try await lab.on("osprey", "userdel --force --remove ann && docker rmi $(docker images -q trivet)").expect(
@@ -98,7 +98,7 @@ extension EndToEnd.Updates {
         for _ in $(seq 100); do grep -q http ~/link && break; sleep 0.3; done
         address=http://127.0.0.1:9751
         curl -sS -m 30 -c ~/cookies -H "Origin: $address" -d "code=$(sed -n 's/.*#//p' ~/link | head -n 1)" $address/enter
-        sleep 3; curl -fsS -m 30 -b ~/cookies $address/
+        sleep 3; curl -sS -m 30 -b ~/cookies $address/
         """
     }
 }
