@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2034 # The other inventory-*.sh files use some of the variables.
 # Reads an old server, as root, and changes nothing there.
 # Each line of the output is a record: its kind, its name and its content in base64, separated by tabs.
-PATH=$PATH:/usr/sbin:/sbin
+export PATH="$PATH:/usr/sbin:/sbin" LANGUAGE=C # Translated messages could not be parsed.
 
 # tell KIND NAME: prints the input as a record.
 tell() { printf '%s\t%s\t%s\n' "$1" "$2" "$(head -c 8000000 | base64 | tr -d '\n')"; }
