@@ -12,98 +12,9 @@ import Workspace
 @testable import DataStores
 @testable import Operations
 
-/// A real MariaDB whose database `forum` has the tables `post` and `visit`, and a dump of an earlier `post`.
-private struct Forum {
-    let server: LocalMariaDB
-    let bench: Workbench
-    var lock: String?
-
-    /// A statement that overflows only on a server with the ID 7.
-    static let failingOutsideTrial = "SELECT 18446744073709551610 + @@server_id;"
-
-    static let loaders = "SELECT user FROM mysql.user WHERE user LIKE 'trivet%'"
-
-    static func with(options: [String] = [], _ body: (Forum) async throws -> Void) async throws {
-        try await LocalMariaDB.with(options: options) { server in
-            let bench = try await Workbench()
-            let forum = Forum(server: server, bench: bench)
-            _ = try await server.run("CREATE DATABASE forum; CREATE USER forum; GRANT ALL ON forum.* TO forum")
-            try await forum.run("CREATE TABLE post (id INT PRIMARY KEY); INSERT INTO post VALUES (1)")
-            try await forum.shell("\(DatabaseDump.command("forum", socket: server.socket)) > dump")
-            try await forum.run("INSERT INTO post VALUES (2); CREATE TABLE visit (id INT PRIMARY KEY) SELECT 9 AS id")
-            try await body(forum)
-        }
-    }
-
-    @discardableResult
-    func run(_ statements: String) async throws -> [String] {
-        let result = try await server.run("USE forum; \(statements)")
-        try #require(result.succeeded, "\(result.errors)")
-        return result.lines
-    }
-
-    func rows() async throws -> [String] { try await run("SELECT id FROM post; SELECT id FROM visit") }
-
-    @discardableResult
-    func shell(_ script: String) async throws -> [String] {
-        try await Shell.check(Command("sh", ["-ec", "cd \(server.directory.path); \(script)"])).lines
-    }
-
-    func job(asRoot: Bool = false) -> MariaDBLoad {
-        let login = ["--no-defaults", "--user=\(asRoot ? "root" : "forum")", "--socket=\(server.socket)"]
-        var job = MariaDBLoad(database: "forum", owner: "forum", login: login, asRoot: asRoot)
-        job.socket = server.socket
-        job.directory = server.directory["load"]
-        return job
-    }
-
-    /// Loads the output of a shell command, and returns the error.
-    func load(
-        _ script: String,
-        form: DatabaseLoad.Form = .plain,
-        asRoot: Bool = false,
-        isDirect: Bool = false,
-        operator person: FakeOperator = FakeOperator()
-    ) async throws -> Failure? {
-        try await shell("{ \(script); } > input")
-        let descriptor = unsafe open(server.directory["input"], O_RDONLY | O_CLOEXEC)
-        defer { close(descriptor) }
-        return try await load(
-            .file(descriptor, total: nil, form: form, name: "input"),
-            asRoot: asRoot,
-            isDirect: isDirect,
-            operator: person
-        )
-    }
-
-    func load(
-        _ source: DatabaseLoading.Source,
-        asRoot: Bool = false,
-        isDirect: Bool = false,
-        operator person: FakeOperator = FakeOperator()
-    )
-        async throws -> Failure?
-    {
-        let host = try bench.workspace.estate().hosts[0]
-        let estate = FakeEstate()
-        estate.change { $0.lock = lock }
-        var context = bench.context(estate)
-        context.dialogue =
-            lock == nil ? person : FakeOperator(hear: { if $0.contains("waiting") { estate.change { $0.lock = nil } } })
-        context.programs = LoadingHere()
-        let loading = DatabaseLoading(job(asRoot: asRoot), of: source, on: host, isDirect: isDirect)
-        do {
-            try await loading.plan(isAgreed: true).run(in: context)
-            return nil
-        } catch {
-            return Failure.of(error)
-        }
-    }
-}
-
 @Suite(.serialized, .enabled(if: geteuid() == 0, "needs root"), .patientTimeouts) struct `Loading SQL into a database` {
     @Test func `a dump replaces its own tables, other SQL runs once, and no file stays behind`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let failure = try await forum.load("gzip < dump", form: .gzip)
             #expect(failure == nil)
             #expect(try await forum.load("echo 'UPDATE visit SET id = id + 1'") == nil)
@@ -113,7 +24,7 @@ private struct Forum {
     }
 
     @Test func `a load waits for another command's lock instead of discarding its input`() async throws {
-        try await Forum.with { forum async throws in
+        try await LoadedForum.with { forum async throws in
             var busy = forum
             busy.lock = "trivet apply"
             #expect(try await busy.load("cat dump") == nil)
@@ -122,7 +33,7 @@ private struct Forum {
     }
 
     @Test func `input that is cut off, empty or rejected changes nothing`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let cut = "sed '/^-- Dumping data/,$d' dump"
             let errors =
                 [
@@ -149,7 +60,8 @@ private struct Forum {
 
     @Test func `another server's dump is loaded, unless it fails after its first table`() async throws {
         let port = Int.random(in: 10_000..<11_000)
-        try await Forum.with(options: ["--skip-networking=0", "--bind-address=127.0.0.1", "--port=\(port)"]) { forum in
+        try await LoadedForum.with(options: ["--skip-networking=0", "--bind-address=127.0.0.1", "--port=\(port)"]) {
+            forum in
             let old = """
                 CREATE DATABASE old; GRANT ALL ON old.* TO mover IDENTIFIED BY 'word'; USE old;
                 CREATE TABLE post SELECT 5 AS id; CREATE TABLE gone (id INT); CREATE VIEW v AS SELECT id FROM gone; DROP TABLE gone
@@ -173,7 +85,7 @@ private struct Forum {
     @Test func `SQL that fails only in the real database gets its dropped tables back, and other tables keep new rows`()
         async throws
     {
-        try await Forum.with(options: ["--server-id=7"]) { forum in
+        try await LoadedForum.with(options: ["--server-id=7"]) { forum in
             let failing = "INSERT INTO visit VALUES (10); INSERT INTO visit VALUES (16 - @@server_id);"
             let failure = try await forum.load("cat dump; echo '\(failing)'")
             #expect(failure?.what.contains("the tables that it dropped are back") == true)
@@ -184,7 +96,7 @@ private struct Forum {
     }
 
     @Test func `a load as root may name a definer, but not another database, even if its own is empty`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             try await forum.run("DROP TABLE post, visit; CREATE DATABASE other; CREATE TABLE other.post SELECT 4 AS id")
             for sql in [
                 "/*!50000 drop Database if exists other */;", "CREATE DATABASE IF NOT EXISTS other; USE other;",
@@ -199,7 +111,7 @@ private struct Forum {
     }
 
     @Test func `SQL that removes its own database or changes its user's password is refused`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let dropped = try await forum.load("echo '  drop database if exists forum;'")
             #expect(dropped?.words?.contains("drops the database forum") == true)
             let locked = try await forum.load(#"echo "SET PASSWORD = PASSWORD('new');""#)
@@ -209,7 +121,7 @@ private struct Forum {
     }
 
     @Test func `the previous data stays on the host if a successful load has removed a table`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let failure = try await forum.load(
                 "echo 'DROP DATABASE forum; CREATE DATABASE forum; USE forum;'; cat dump"
             )
@@ -219,7 +131,7 @@ private struct Forum {
     }
 
     @Test func `a load as root cannot reach a database that its trial did not have`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             try await forum.run("CREATE DATABASE other; CREATE TABLE other.kept SELECT 4 AS id")
             let sql = """
                 SELECT IFNULL(MAX(CONCAT('DROP TABLE ', table_schema, '.kept')), 'DO 0') INTO @statement
@@ -227,12 +139,12 @@ private struct Forum {
                 """
             let failure = try await forum.load("echo \"\(sql)\"", asRoot: true)
             #expect(failure?.words?.contains("DROP command denied") == true)
-            #expect(try await forum.run("SELECT id FROM other.kept; \(Forum.loaders)") == ["4"])
+            #expect(try await forum.run("SELECT id FROM other.kept; \(LoadedForum.loaders)") == ["4"])
         }
     }
 
     @Test func `objects without a definer belong to the database's user after a load as root`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             try await forum.run("CREATE DATABASE other; CREATE TABLE other.log (id INT)")
             let sql = """
                 CREATE FUNCTION f() RETURNS TEXT CHARSET utf8mb4 DETERMINISTIC RETURN 'grü''ße';
@@ -244,7 +156,7 @@ private struct Forum {
                 """
             #expect(try await forum.load("echo \"\(sql)\"", asRoot: true) == nil)
             let found = try await forum.run(
-                "INSERT INTO post VALUES (3); SELECT * FROM v; SELECT definer FROM mysql.event; \(Forum.loaders)"
+                "INSERT INTO post VALUES (3); SELECT * FROM v; SELECT definer FROM mysql.event; \(LoadedForum.loaders)"
             )
             #expect(found == ["8\tgrü'ße", "forum@%"])
             #expect(try await forum.server.run("DELETE FROM forum.post").errors.contains("INSERT command denied"))
@@ -253,7 +165,7 @@ private struct Forum {
 
     @Test func `objects whose definer does not exist belong to the database's user after a load as root`() async throws
     {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             // A dump creates a stand-in for each view, and then the real views in the order of their names.
             let sql = """
                 CREATE VIEW w AS SELECT 1 AS id;
@@ -263,12 +175,14 @@ private struct Forum {
                 """
             let failure = try await forum.load("echo '\(sql)'", asRoot: true)
             #expect(failure == nil)
-            #expect(try await forum.run("INSERT INTO post VALUES (3); SELECT * FROM v; \(Forum.loaders)") == ["4"])
+            #expect(
+                try await forum.run("INSERT INTO post VALUES (3); SELECT * FROM v; \(LoadedForum.loaders)") == ["4"]
+            )
         }
     }
 
     @Test func `the temporary account stays locked for as long as a broken view belongs to it`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let sql = "CREATE TABLE gone (id INT); CREATE VIEW v AS SELECT id FROM gone; DROP TABLE gone;"
             let failure = try await forum.load("echo '\(sql)'", asRoot: true)
             #expect(failure == nil)
@@ -278,14 +192,14 @@ private struct Forum {
                 """
             #expect(try await forum.run(state) == ["0\ttrue"])
             #expect(try await forum.load("echo 'CREATE TABLE gone SELECT 5 AS id;'", asRoot: true) == nil)
-            #expect(try await forum.run("SELECT id FROM v; \(Forum.loaders)") == ["5"])
+            #expect(try await forum.run("SELECT id FROM v; \(LoadedForum.loaders)") == ["5"])
         }
     }
 
     @Test func `a successful load names the other objects that it has removed, and keeps the previous data`()
         async throws
     {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let objects = """
                 DROP TABLE visit; CREATE PROCEDURE p() DO 0; CREATE VIEW v AS SELECT 1;
                 CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 0
@@ -305,7 +219,7 @@ private struct Forum {
 
     @Test(arguments: [false, true])
     func `a load without a trial leaves the password and the database in place`(isDirect: Bool) async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let account = try await forum.run("DROP TABLE post, visit; SHOW CREATE USER forum")
             for (rest, succeeds) in [("", true), ("SELEC 1;", false), ("drop database forum;", false)] {
                 let script = "echo \"SET PASSWORD = PASSWORD('new'); \(rest)\""
@@ -317,7 +231,7 @@ private struct Forum {
     }
 
     @Test func `SQL that names no character set is read as UTF-8`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             try await forum.run("CREATE TABLE word (text VARCHAR(5) PRIMARY KEY) CHARACTER SET utf8mb4")
             #expect(try await forum.load(#"echo "INSERT INTO word VALUES ('grüße')""#) == nil)
             #expect(try await forum.run("SELECT HEX(text) FROM word") == ["6772C3BCC39F65"])
@@ -333,7 +247,7 @@ private struct Forum {
     func `a table comes back however it was dropped, with the rows that were written during the trial`(dropping: String)
         async throws
     {
-        try await Forum.with(options: ["--server-id=7"]) { forum in
+        try await LoadedForum.with(options: ["--server-id=7"]) { forum in
             let objects = """
                 CREATE DEFINER = forum FUNCTION f() RETURNS INT DETERMINISTIC RETURN 7;
                 CREATE DEFINER = forum VIEW v AS SELECT id, f() FROM post;
@@ -341,7 +255,7 @@ private struct Forum {
                 """
             try await forum.run(objects)
             let job = forum.job()
-            let sql = "\(dropping) \(Forum.failingOutsideTrial)"
+            let sql = "\(dropping) \(LoadedForum.failingOutsideTrial)"
             #expect(try await job.fault(of: .prepare(.input(.plain)), sql: sql) == nil)
             try await forum.run("INSERT INTO post VALUES (2)")
             #expect(try await job.fault(of: .commit) == .undone)
@@ -351,10 +265,10 @@ private struct Forum {
     }
 
     @Test func `a failed load names what it could not put back, and restores nothing as root`() async throws {
-        try await Forum.with(options: ["--server-id=7"]) { forum in
+        try await LoadedForum.with(options: ["--server-id=7"]) { forum in
             try await forum.run("CREATE TRIGGER audit BEFORE INSERT ON post FOR EACH ROW SET NEW.id = 1")
             let failure = try await forum.load(
-                "echo 'DROP TABLE post; /* ; DROP TABLE visit */ ALTER TABLE visit ADD note INT; \(Forum.failingOutsideTrial)'"
+                "echo 'DROP TABLE post; /* ; DROP TABLE visit */ ALTER TABLE visit ADD note INT; \(LoadedForum.failingOutsideTrial)'"
             )
             #expect(failure?.what.contains("not all that it dropped or altered could be put back") == true)
             #expect(failure?.words?.contains("the trigger audit is missing") == true)
@@ -364,7 +278,7 @@ private struct Forum {
     }
 
     @Test func `a dump that fails halfway leaves no file`() async throws {
-        try await Forum.with { forum async throws in
+        try await LoadedForum.with { forum async throws in
             let stage = LoadStage(of: forum.job())
             let file = forum.job().previousData
             let failure = await #expect(throws: JobFailure.self) {
@@ -378,7 +292,7 @@ private struct Forum {
     }
 
     @Test func `a temporary server ends with the process that has started it`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let temporary = try TemporaryMariaDB(in: forum.server.directory["own"], ownedLike: forum.server.socket)
             try await temporary.install()
             let ping = "mariadb --no-defaults --socket=own/socket -e 'DO 0' 2> /dev/null"
@@ -424,7 +338,7 @@ private struct Forum {
     }
 
     @Test func `the check before a swap names a trigger, and changes nothing`() async throws {
-        try await Forum.with { forum in
+        try await LoadedForum.with { forum in
             let check = DatabaseReplacement(database: "forum", other: "copy", aside: "aside").check.input ?? ""
             try await forum.run("CREATE DATABASE copy; CREATE TABLE copy.post (id INT PRIMARY KEY)")
             #expect(try await forum.run(check).isEmpty)
@@ -437,7 +351,7 @@ private struct Forum {
     @Test func `a transfer that is cut off never runs its last statement, and only its own load can commit`()
         async throws
     {
-        try await Forum.with { forum async throws in
+        try await LoadedForum.with { forum async throws in
             let job = forum.job()
             let half = "DELETE FROM post WHERE id = 1"
             for action in [MariaDBLoad.Action.prepare(.input(.plain)), .direct(.input(.plain))] {
