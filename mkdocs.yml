@@ -101,6 +101,7 @@ nav:
       - internals/swarm.md
       - internals/mesh.md
       - internals/failover.md
+      - internals/releases.md
       - internals/updates.md
       - internals/edge.md
       - internals/files.md
