@@ -10,8 +10,9 @@ package enum ImageUpdatesAPI {
         "/v1/updates/orders",
         bodyLimit: 1 << 16
     )
-    /// Takes a restore point before a deployment changes images.
-    package static let restorePoint = AgentRoute<RestorePointRequest, NoContent>(.post, "/v1/updates/restore-point")
+
+    /// Returns the settings with which each stack was deployed.
+    package static let settings = AgentRoute<NoContent, [StackUpdates]>(.get, "/v1/updates/settings")
     package static let hook = AgentRoute<NoContent, String>(.post, "/v1/hooks/update/:token")
     /// Notifies a peer that the estate's own registry has called the update webhook.
     package static let imagePushed = AgentRoute<NoContent, NoContent>(.post, "/v1/updates/pushed")
@@ -26,7 +27,7 @@ package enum ImageUpdatesAPI {
 }
 
 /// Deploy tokens and their releases. Only the agent on the Swarm leader responds, but the others forward a release.
-package enum ReleasesAPI {
+package enum TokensAPI {
     package static let tokens = AgentRoute<NoContent, [DeployToken]>(.get, "/v1/tokens")
     package static let createToken = AgentRoute<DeployToken, NoContent>(.post, "/v1/tokens", bodyLimit: 1 << 12)
     package static let revokeToken = AgentRoute<TokenRevocation, NoContent>(

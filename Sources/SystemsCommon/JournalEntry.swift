@@ -6,12 +6,15 @@ package struct JournalEntry: Sendable, Equatable, Codable {
     /// events.
     package enum What {
         package static let agentStarted = "agent started"
+        package static let unexpectedBoot = "unexpected boot of"
+        package static let restart = "restart of"
         package static let nodeDown = "host down"
         package static let nodeUp = "host up"
         package static let leader = "leader changed"
         package static let updated = "update completed"
         package static let rolledBack = "update rolled back"
         package static let paused = "update paused"
+        package static let release = "release of"
         package static let died = "container died"
         package static let routeLost = "route lost its last task"
         package static let routeServed = "route served again"
@@ -52,6 +55,36 @@ package struct JournalEntry: Sendable, Equatable, Codable {
         self.what = what
         self.subject = subject
         self.detail = detail
+    }
+}
+
+/// Selects events by their time and by what they concern.
+package struct EventFilter: Sendable, Equatable {
+    /// The events of hosts that explain what has happened to any stack.
+    private static let causes: [String] = [
+        JournalEntry.What.unexpectedBoot, JournalEntry.What.restart, JournalEntry.What.nodeDown,
+        JournalEntry.What.nodeUp,
+    ]
+
+    package var since: Date?
+    package var until: Date?
+    /// A stack's name and the names of its routes. It is empty for all events.
+    package var names: [String]
+
+    package init(since: Date? = nil, until: Date? = nil, names: [String] = []) {
+        self.since = since
+        self.until = until
+        self.names = names
+    }
+
+    package func admits(_ event: JournalEntry) -> Bool {
+        guard event.time >= since ?? event.time, event.time <= until ?? event.time else { return false }
+        guard let stack = names.first, !Self.causes.contains(event.what) else { return true }
+        let text = "\(event.what) \(event.subject) \(event.detail)".utf8
+        let words = text.split { " ,:;()`/".utf8.contains($0) }
+        return words.contains { word in
+            word.starts(with: "\(stack)_".utf8) || names.dropFirst().contains { word.elementsEqual($0.utf8) }
+        } || event.subject == stack || event.what == "trivet deploy \(stack)"
     }
 }
 

@@ -113,6 +113,10 @@ package struct RouteStatus: Sendable, Equatable, Codable {
     package var service: String
     package var upstreams: Int
     package var problem: String?
+    /// Whether the front page responds without a server error. It is nil if that is unknown, or was not asked.
+    package var works: Bool?
+    /// The front page's server error, such as `example.org/ responded with 500`.
+    package var failure: String?
 
     package init(host: String, service: String, upstreams: Int, problem: String? = nil) {
         self.host = host

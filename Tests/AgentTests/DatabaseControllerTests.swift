@@ -116,7 +116,7 @@ final class MemberWorld: Sendable {
         await world.makeController().pass()
         #expect(world.state.withLock { $0.asked } == ["b", "c"])
         #expect(world.state.withLock { $0.done } == ["bootstrap"])
-        #expect(try await world.journal.entries(since: nil, limit: 9).contains { $0.what == "database recovered" })
+        #expect(try await world.journal.entries(limit: 9).contains { $0.what == "database recovered" })
     }
 
     @Test func `a member with older data does not bootstrap the cluster`() async throws {

@@ -46,11 +46,11 @@ import Testing
         #expect(status.swarm?.problem?.contains("electing a leader") == true)
     }
 
-    @Test func `a Docker that only returns its version is reported as electing a leader`() async {
+    @Test func `a Docker that only returns its version may be electing a leader`() async {
         let status = await Self.read(hanging: ["/info", "/nodes"], timeoutSeconds: 0.1)
         #expect(status.problem == nil)
         #expect(status.docker == "26")
-        #expect(status.swarm?.problem == "it is electing a leader")
+        #expect(status.swarm?.problem == "it may be electing a leader")
     }
 
     @Test func `a Docker that hangs is a problem of its host`() async {

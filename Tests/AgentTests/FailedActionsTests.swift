@@ -75,6 +75,6 @@ import Testing
         }
         #expect(logged.first == "calling an election: unknown method")
         #expect(logged.last?.hasPrefix("marking c as lost: Docker ") == true)
-        #expect(try await journal.entries(since: nil, limit: 9).isEmpty)
+        #expect(try await journal.entries(limit: 9).isEmpty)
     }
 }

@@ -24,7 +24,7 @@ import Testing
         await watch.look()
         await watch.look()
         #expect(
-            try await journal.entries(since: nil, limit: 9).map(\.detail) == [
+            try await journal.entries(limit: 9).map(\.detail) == [
                 "the nftables table inet trivet was missing"
             ]
         )

@@ -49,8 +49,8 @@ import Testing
         defer { Self.remove(path) }
         let journal = try Journal(path: path, host: "kestrel")
         await journal.note(what: "deploy")
-        #expect(try await journal.entries(since: Self.time.addingTimeInterval(1)).isEmpty)
-        #expect(try await journal.entries(since: Self.time).count == 1)
+        #expect(try await journal.entries(EventFilter(since: Self.time.addingTimeInterval(1))).isEmpty)
+        #expect(try await journal.entries(EventFilter(since: Self.time)).count == 1)
     }
 
     @Test func `a damaged file is set aside and a new one begun`() async throws {

@@ -73,8 +73,7 @@ import Testing
                 let image = memory.offer(for: unit)?.image ?? ""
                 _ = memory.obey(
                     ImageUpdateRequest(.skip, unit: unit.name, image: image, who: "ada"),
-                    for: unit,
-                    tasks: []
+                    for: unit
                 )
             }
         }

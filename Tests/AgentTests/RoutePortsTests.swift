@@ -1,3 +1,4 @@
+import AsyncHTTPClient
 import EngineTypes
 import FoundationEssentials
 import NIOCore
@@ -23,7 +24,7 @@ struct RoutePortsTests {
         let table = RoutingTable(routes: [
             .init(host: "git.example", stack: "git", service: "git_web", upstreams: upstreams)
         ])
-        return await RoutePorts(table, check: UpstreamCheck(deadline: .milliseconds(1500), bridgeAddress: { nil }))
+        return await RoutePorts(table, over: HTTPClient.shared, check: UpstreamCheck(bridgeAddress: { nil }))
             .closed(
                 of: [try JSONDecoder().decode(Docker.Service.self, from: Data(service.utf8))],
                 tasks: [try JSONDecoder().decode(Docker.Task.self, from: Data(task.utf8))]
@@ -40,9 +41,8 @@ struct RoutePortsTests {
         #expect(try await closed(["new": port]) == ["git.example"])
     }
 
-    @Test func `a service is not awaited if it has a health check or runs no task`() async throws {
-        #expect(try await closed([:], check: #"{"Test": ["CMD", "true"]}"#) == [])
-        #expect(try await closed([:], check: #"{"Test": ["NONE"]}"#) == ["git.example"])
-        #expect(try await closed([:], state: "shutdown") == [])
+    @Test func `a route without a listening task is closed, whatever its health check says`() async throws {
+        #expect(try await closed([:], check: #"{"Test": ["CMD", "true"]}"#) == ["git.example"])
+        #expect(try await closed([:], state: "shutdown") == ["git.example"])
     }
 }

@@ -75,10 +75,10 @@ struct VerdictTests {
         Case(
             testDescription: "two of three are silent",
             hosts: estate(3, silent: ["h2", "h3"]),
-            line: "not healthy (3 problems); the Swarm has lost its quorum",
+            line: "not healthy (2 problems, with 1 consequence); the Swarm has lost its quorum",
             problems: [
-                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones",
                 "h2 does not respond", "h3 does not respond",
+                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones",
             ]
         ),
         Case(
@@ -164,7 +164,8 @@ struct VerdictTests {
             testDescription: "Ceph with one monitor less, and as many managers of the Swarm",
             hosts: estate(3, silent: ["h2"]),
             storage: ceph(monitors: 2),
-            line: "not healthy (2 problems); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            line:
+                "not healthy (1 problem, with 1 consequence); not fault-tolerant: 2 of 3 Swarm managers are reachable",
             problems: ["h2 does not respond", "2 of 3 Ceph monitors are up"]
         ),
         Case(
@@ -178,7 +179,8 @@ struct VerdictTests {
             testDescription: "a host that is gone, and files that do not answer without it",
             hosts: estate(3, silent: ["h2"], files: ["h1": .init(.hung)]),
             storage: ceph(),
-            line: "not healthy (2 problems); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            line:
+                "not healthy (1 problem, with 1 consequence); not fault-tolerant: 2 of 3 Swarm managers are reachable",
             problems: ["h2 does not respond", "CephFS on h1 is not responding"]
         ),
         Case(

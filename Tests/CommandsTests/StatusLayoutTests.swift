@@ -41,11 +41,11 @@ import Testing
         #expect(verdict.line == "all is well; the estate can survive the loss of any one host")
     }
 
-    @Test func `with two of three hosts off the lost quorum comes first`() {
+    @Test func `with two of three hosts off the lost quorum follows its causes`() {
         let hosts = Self.hosts(off: ["h2", "h3"])
         let verdict = Verdict.judge(hosts: hosts, services: [], routes: [], servicesProblem: "no leader")
-        #expect(verdict.line == "not healthy (3 problems); the Swarm has lost its quorum")
-        #expect(verdict.problems.first?.hasPrefix("the Swarm has lost its quorum") == true)
+        #expect(verdict.line == "not healthy (2 problems, with 1 consequence); the Swarm has lost its quorum")
+        #expect(verdict.problems.last?.hasPrefix("the Swarm has lost its quorum") == true)
     }
 
     @Test func `problems are ordered by severity`() {

@@ -27,7 +27,7 @@ extension EndToEnd.Deploying {
             )
             let result = try await lab.trivet("deploy", "almanac", "--yes", "--timeout", "120").expect(1)
             result.says(
-                "the service almanac_app failed to start",
+                "almanac_app failed to start",
                 "it showed no progress",
                 "health check: exit code 1",
                 "no sun today",
@@ -54,7 +54,7 @@ extension EndToEnd.Deploying {
             )
             try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\n  trial: { compose: stacks/trial.yaml }\n")
             let result = try await lab.trivet("deploy", "trial", "--yes", "--timeout", "60").expect(1)
-            result.says("the service trial_app failed to start", "port is already allocated", "→")
+            result.says("trial_app failed to start", "port is already allocated", "→")
             try await lab.onAll("docker rm -f squatter")
         }
     }

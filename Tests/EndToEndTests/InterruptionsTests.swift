@@ -99,7 +99,7 @@ extension EndToEnd.Interruptions {
             }
             first.expect(1).says(
                 "you stopped watching the stack site",
-                "Swarm continues the roll-out",
+                "the agents go on checking the release",
                 "trivet ps site"
             )
             // It would meet whatever the next test breaks.

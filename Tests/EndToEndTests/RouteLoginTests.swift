@@ -24,7 +24,7 @@ extension EndToEnd.Routing {
             try lab.edit("trivet.yaml", "almanac.weather.example: app:80", guarded)
             try lab.edit("stacks/almanac.yaml", "/almanac:${TAG:-1}", "/almanac:${TAG:-99}")
             let result = try await lab.trivet("deploy", "almanac", "--yes", "--timeout", "90").expect(1)
-            result.says("almanac.weather.example: login [admin]", "the service almanac_app failed to start")
+            result.says("almanac.weather.example: login [admin]", "almanac_app failed to start")
             let inspect = "docker service inspect -f '{{.Spec.TaskTemplate.ContainerSpec.Image}}' almanac_app"
             try await eventually("the service has its previous image", within: .seconds(60)) {
                 try await lab.on("kestrel", inspect).output.contains("almanac:1")

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Hosts
 import Planning
+import Systems
 import Testing
 
 extension Trait where Self == ConditionTrait {
@@ -40,6 +41,7 @@ extension EndToEnd.Upgrading {
         // A look changes nothing: the host that loses its power comes back as it was.
         try await lab.trivet("plan").expect(0).says("program /usr/local/bin/trivet: upgrade")
         try await lab.trivet("status").says("hello_web")
+        let updated: String? = commit == nil ? nil : try await Self.beginUpdate(before)
         try await lab.lab("kill", away)
         try await eventually("the page is there without \(away)", within: .seconds(60)) {
             try await Self.visits(lab, from: first, edges, seconds: 3).away == 0
@@ -48,7 +50,9 @@ extension EndToEnd.Upgrading {
         }
         async let visits = Self.visits(lab, from: first, edges, seconds: 200)
         async let writes = Self.writes(lab, from: first, seconds: 200)
+        if updated != nil { try await before.update(of: "later", "is under way", within: 10) { $0.state == .updating } }
         try await Self.upgrade(lab, without: away)
+        if let updated { try await Self.expectUpdate(to: updated, in: lab) }
 
         let (page, rows) = (try await visits, try await writes)
         print("\(version) without \(away): page \(page), rows \(rows)")
@@ -107,6 +111,26 @@ extension EndToEnd.Upgrading {
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
         try await lab.addHello(from: project)
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
+    }
+
+    /// Returns the image of an automatic update, whose trial lasts into the upgrade.
+    private static func beginUpdate(_ lab: TestLab) async throws -> String {
+        let (base, image) = ("\(TestLab.images)/hello:1", "\(TestLab.images)/later:1")
+        try await lab.push(image, from: base, "STOPSIGNAL SIGKILL")
+        try lab.write("later.yaml", "services:\n  web: { image: '\(image)' }\n")
+        let stack = "  later: { compose: later.yaml, update: { when: auto, trial: 3m } }\n"
+        try lab.write("trivet.yaml", try lab.read("trivet.yaml") + stack)
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
+        try await lab.push(image, from: base, "STOPSIGNAL SIGKILL")
+        let status = try await lab.update(of: "later", "begins its update") { $0.state == .updating }
+        return try #require(status.last).to
+    }
+
+    private static func expectUpdate(to image: String, in lab: TestLab) async throws {
+        let status = try await lab.update(of: "later", "ends its update", within: 400) { $0.last?.outcome != nil }
+        #expect(status.state == .current, "\(status)")
+        #expect(status.last?.to == image)
+        try await lab.on(lab.names[0], "docker service inspect later_web").expect(0).says(image)
     }
 
     /// Upgrades two hosts while the third is off, and then the third.

@@ -77,10 +77,11 @@ import Workspace
         let estate = try estate()
         try await rollBack(estate)
         expectRolledBack(estate)
+        let time = LocalTime.text(Self.point.time)
         #expect(
             estate.said[1...4] == [
-                "  ~ database forum: its state before the update; MariaDB reports no table written since then",
-                "  ~ volume site_pages: its state before the update; no file was written since then",
+                "  ~ database forum: its state of \(time); MariaDB reports no table written since then",
+                "  ~ volume site_pages: its state of \(time); no file was written since then",
                 "  - stopped meanwhile: site_web, stats_reader",
                 "  + the newer data is kept in forum_after_20261025000000, site_pages_after_20261025000000",
             ]

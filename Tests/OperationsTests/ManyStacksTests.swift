@@ -79,20 +79,6 @@ import Testing
         return Plan(estate: "tern", steps: steps)
     }
 
-    @Test(arguments: [false, true])
-    func `stacks that are up share their polls, which hide no stuck stack`(isStuck: Bool) async {
-        let estate = FakeEstate { state in
-            for name in Self.names { state.services["\(name)_web"] = FakeEstate.Service() }
-            state.services["app20_web"]?.isStuck = isStuck
-        }
-        let follower = await DeploymentFollower.begin(Self.plan, of: estate, time: ExecutionTests.stopwatch())
-        let stacks: [StackSpec] = Self.names.map { StackSpec(name: $0, compose: "") }
-        let failures = await follower.follow(stacks, timeout: .seconds(2), stopping: { false }) { _ in }
-        #expect(failures.count == (isStuck ? 1 : 0))
-        let listings: Int = estate.now.heard.count { $0.contains("GET /services") }
-        if !isStuck { #expect(listings == 5) }
-    }
-
     @Test func `jobs, removals and the creators of shared networks run alone`() {
         var stacks: [Stack] = Self.names.prefix(7).map(Self.stack)
         stacks[0].networks = ["private"]

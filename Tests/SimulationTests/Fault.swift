@@ -28,6 +28,7 @@ struct Fault {
     enum Moment: CaseIterable {
         case lockingVolume, releasingVolume, mounting, leadingSwarm, pausingNode, restartingDatabase, joiningDatabase
         case draining, installing, addingReplica
+        case releasing, rollingBack
     }
 
     private typealias Repair = () -> Void

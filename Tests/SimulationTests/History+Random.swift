@@ -7,6 +7,11 @@ extension History {
         var source = FaultSource(random: SeededGenerator(seed: ~seed))
         self.seed = seed
         storage = source.number(1...6) == 1 ? .directory : .ceph
+        guard seed % 16 != 8 else {
+            release = source.number(0...1) == 0 ? .good : .broken
+            faults = source.faults(about: .releases)
+            return
+        }
         guard !seed.isMultiple(of: 16) else {
             outdatedHosts = [source.number(0...2)]
             faults = source.faults(about: .maintenance)
@@ -33,13 +38,19 @@ private struct Theme {
     static let everything = Theme(
         first: Fault.Kind.allCases,
         later: Fault.Kind.allCases,
-        moments: Fault.Moment.allCases.filter { !Theme.maintenance.moments.contains($0) },
+        moments: Fault.Moment.allCases.filter { !(Theme.maintenance.moments + Theme.releases.moments).contains($0) },
         longPercent: 1
     )
     static let maintenance = Theme(
         first: Fault.Kind.allCases,
         later: Fault.Kind.allCases,
         moments: [.draining, .installing, .addingReplica],
+        longPercent: 0
+    )
+    static let releases = Theme(
+        first: Fault.Kind.allCases,
+        later: Fault.Kind.allCases,
+        moments: [.releasing, .rollingBack],
         longPercent: 0
     )
     static let volumes = Theme(

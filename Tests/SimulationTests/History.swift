@@ -1,5 +1,6 @@
 import Dispatch
 import Estate
+import Systems
 
 /// A healthy estate, a sequence of faults, and the time that the estate needs to recover.
 struct History {
@@ -9,6 +10,8 @@ struct History {
         /// The moments that a fault has waited for in vain.
         let missedMoments: [Fault.Moment]
     }
+
+    enum ReleaseKind { case good, broken }
 
     private static let recoveryLimit = Duration.seconds(600)
     /// The time within which two hosts must have taken over from the third, if nothing else is wrong.
@@ -23,6 +26,8 @@ struct History {
     var storage = StorageEngine.ceph
     /// The hosts that find new packages when the faults begin. With any, the estate also rebalances automatically.
     var outdatedHosts: [Int] = []
+    /// The release that begins just before the faults.
+    var release: ReleaseKind?
     var faults: [Fault]
 
     /// Runs the history on a thread of its own, outside of any task.
@@ -30,6 +35,7 @@ struct History {
         await withCheckedContinuation { continuation in
             DispatchQueue(label: "simulation").async {
                 let world = World(seed: seed, storage: storage, hasMaintenance: !outdatedHosts.isEmpty)
+                world.shop = release.map { ShopModel(world, isBroken: $0 == .broken) }
                 world.scheduler.jobs.collect {
                     play(in: world)
                     world.shutDown()
@@ -47,10 +53,11 @@ struct History {
             host.member.start(bootstrapping: host.number == 0)
         }
         awaitHealth(of: world, after: "its first start")
+        if release != nil { beginRelease(in: world) }
         let start = world.now
         for number in outdatedHosts { world.hosts[number].packages.state = .outdated }
-        for fault in faults { fault.schedule(in: world) }
-        if let loss = onlyHostLoss, !world.hasMaintenance {
+        for fault in faults where fault.moment != .releasing { fault.schedule(in: world) }
+        if let loss = onlyHostLoss, !world.hasMaintenance, release == nil {
             advance(world, to: start + loss.start + Self.failoverLimit)
             if let outage = world.outage(among: world.hosts[loss.host].others) {
                 world.fail("The other hosts have not taken over within \(Self.failoverLimit): \(outage).")
@@ -60,6 +67,18 @@ struct History {
         guard world.hasMaintenance else { return }
         advance(world, to: world.now + Self.rebalancingLimit)
         awaitHealth(of: world, after: "the last fault")
+    }
+
+    private func beginRelease(in world: World) {
+        // The agents need a moment to find the route's tasks.
+        advance(world, to: world.now + .seconds(5))
+        world.waitingFaults += faults.filter { $0.moment == .releasing }
+        world.swarm.leader?.agent?.beginRelease()
+        let end = world.now + .seconds(10)
+        while world.shop?.release == nil, world.now < end { world.step() }
+        if world.shop?.release?.baseline.pages.count != 1 {
+            world.fail("The release has not begun with a working page.")
+        }
     }
 
     /// The history's only fault, if it takes one host away for longer than a failover may take.

@@ -29,7 +29,7 @@ extension World {
 
     /// A trace of a fault that has not been repaired, or nil if the estate is whole.
     var damage: String? {
-        outage(among: hosts) ?? swarm.nodes.lazy.compactMap(damage(of:)).first ?? unfinishedMove
+        outage(among: hosts) ?? swarm.nodes.lazy.compactMap(damage(of:)).first ?? unfinishedMove ?? shop?.damage
     }
 
     private var unfinishedMove: String? {

@@ -32,6 +32,8 @@ final class World: @unchecked Sendable {
     private(set) lazy var patroni = PatroniModel(self)
     /// The faults that wait for their ``Fault/Moment``.
     var waitingFaults: [Fault] = []
+    /// The stack that gets a release, if the history has one.
+    var shop: ShopModel?
     /// The time at which the last fault ends, as far as it is known yet.
     var faultsEnd = Duration.zero
     var areStartsSlow = false
@@ -65,6 +67,7 @@ final class World: @unchecked Sendable {
         scheduler.advance(by: Self.tick)
         if scheduler.isSpinning { fail("A task of an agent loops without a pause.") }
         swarm.step()
+        shop?.step()
         galera.step()
         patroni.step()
         for host in hosts where host.runsEngines {

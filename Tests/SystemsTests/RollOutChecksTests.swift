@@ -1,10 +1,12 @@
 import Planning
-import Systems
+
+@testable import Systems
+
 import TestSupport
 import Testing
 
 @Suite struct `A roll-out with failing health checks` {
-    private var checks = RollOutChecks(RollOut(stack: "site"), earlier: [])
+    private var checks = RollOutChecks(RollOut(stack: "site"))
 
     private func check(_ task: String, hasPassed: Bool = false, stop: String? = nil) -> FailingCheck {
         var check = FailingCheck(service: "site_web", replica: "site_web.1", task: task)
@@ -16,28 +18,32 @@ import Testing
         return check
     }
 
-    private mutating func next(_ services: [String], _ tasks: [String], _ seen: [FailingCheck]) -> RollOutChecks.Step {
-        checks.next(SwarmSample(services: services, tasks: tasks).listing, checks: seen)
+    private mutating func next(_ services: [String], _ tasks: [String], _ seen: [FailingCheck]) -> RollOut.Judgement {
+        checks.next(SwarmSample(services: services, tasks: tasks).listing, earlier: [], checks: seen)
     }
 
     @Test mutating func `waits for the first attempt, and shows its progress`() {
         let services = [SwarmSample.service("site_web")]
         let step = next(services, [SwarmSample.task("1", "starting")], [check("1")])
         let text = "web 0 of 1 (web.1 fails its health check after 2 min, but is making progress)"
-        #expect(step == .judged(.waiting(text)))
+        #expect(step == .waiting(text))
         #expect(checks.isStarting)
         _ = next(services, [SwarmSample.task("2", "starting")], [check("2")])
         #expect(!checks.isStarting)
     }
 
-    @Test mutating func `is not done after an early success, and rolls back if the container is stopped`() {
-        let rule = #""PreviousSpec":{"Name":"site_web"},"Spec":{"UpdateConfig":{"FailureAction":"rollback"},"#
-        let services = [SwarmSample.service("site_web", update: "completed").replacing(#""Spec":{"#, with: rule)]
+    @Test mutating func `is not done after an early success, and fails if the container is stopped`() {
+        let services = [SwarmSample.service("site_web", update: "completed")]
         let tasks = [SwarmSample.task("1", "running")]
         let failing = next(services, tasks, [check("1", hasPassed: true)])
-        #expect(failing != .judged(.done))
+        #expect(failing != .done)
         let stopped = next(services, tasks, [check("1", hasPassed: true, stop: "it was idle")])
-        #expect(stopped == .rollBack(Command("docker", ["service", "rollback", "--quiet", "--detach", "site_web"])))
+        #expect(
+            stopped
+                == .failed(
+                    .init(service: "web", reason: "its health check passed at first, and then failed", task: "1")
+                )
+        )
         #expect(checks.explanation(of: "web") == ["It was stopped, because it was idle."])
     }
 
@@ -48,6 +54,6 @@ import Testing
         }
         _ = next(services, crashes + [SwarmSample.task("1", "starting")], [check("1")])
         let step = next(services, crashes + [SwarmSample.task("1", "running")], [])
-        #expect(step == .judged(.waiting("gate 0 of 1")))
+        #expect(step == .waiting("gate 0 of 1"))
     }
 }

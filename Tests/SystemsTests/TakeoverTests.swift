@@ -252,10 +252,10 @@ import Testing
         #expect(RestorePoint.volumes(writtenBy: [deployed], among: []) == [volume, "\(volume).2"])
         var point = RestorePoint(time: Date(timeIntervalSince1970: 0))
         point.noteOmissions(of: [deployed])
-        #expect(point.refusalOfRollback(of: "site_app", in: "site") == nil)
+        #expect(point.refusalOfRollback(of: "site_app", in: "site", by: "") == nil)
         deployed.spec.labels?[Labels.hostData] = #"["/srv/wiki"]"#
         point.noteOmissions(of: [deployed])
-        #expect(point.refusalOfRollback(of: "site_app", in: "site")?.what.hasSuffix("lacks /srv/wiki") == true)
+        #expect(point.refusalOfRollback(of: "site_app", in: "site", by: "")?.what.hasSuffix("lacks /srv/wiki") == true)
     }
 
     @Test func `renaming a stack warns of its image volumes`() throws {

@@ -47,7 +47,7 @@ import Testing
         let waiting = try UpdateTests.reason(unit, memory, hours: 1000)
         #expect(waiting == "run `trivet update apply site_web`")
         let request = ImageUpdateRequest(.now, unit: unit.name, image: UpdateTests.new, who: "ada")
-        let isAccepted = memory.obey(request, for: unit, tasks: [])
+        let isAccepted = memory.obey(request, for: unit)
         #expect(isAccepted)
         let asked = try UpdateTests.reason(unit, memory, hours: 0)
         #expect(asked == "")
@@ -57,29 +57,30 @@ import Testing
         let units = UpdateUnit.fixed([try Self.settings(", update: off")], among: [try Self.web()])
         let unit = try #require(units.first)
         let point = RestorePoint(time: UpdateTests.now, items: [BackupItem(.volume, "site_data")])
-        let request = RestorePointRequest(stack: "site", images: ["web": "app:2@sha256:two"])
+        let images = ["web": "app:2@sha256:two"]
         var memory = ImageUpdateState()
-        memory.note(request, point: point, units: units, now: UpdateTests.now)
+        memory.note(images, in: "site", point: point, units: units, now: UpdateTests.now)
         #expect(memory.active.isEmpty)
         let choice = UpdateChoice(memory: memory, now: UpdateTests.now, zone: 0)
         #expect(UpdateStatus(unit, choice, problem: nil, progress: nil).last?.mark == point)
         let back = ImageUpdateRequest(.back, unit: unit.name, image: "app:2@sha256:two", who: "ada")
-        let isAccepted = memory.obey(back, for: unit, tasks: [])
+        let isAccepted = memory.obey(back, for: unit)
         #expect(isAccepted)
         let changed = try UpdateTests.service("web", "app:2@sha256:two")
         let run = try #require(memory.active["site_web"])
         #expect(run.before == UpdateTests.old)
-        #expect(run.next(services: [changed], tasks: []) == .write(service: "site_web"))
+        let change = try #require(run.makeRelease(of: "site_web", now: UpdateTests.now).image)
+        #expect(change.next(services: [changed], tasks: [], serving: []) == .write(service: "site_web"))
         #expect(memory.offer(for: unit) == nil)
     }
 
     @Test(arguments: [(600.0, true), (200_000.0, false)])
     func `a prompt second attempt at a deployment keeps the first restore point`(delay: Double, isKept: Bool) throws {
         let units = UpdateUnit.fixed([try Self.settings(", update: off")], among: [try Self.web()])
-        let request = RestorePointRequest(stack: "site", images: ["web": "app:2@sha256:two"])
+        let images = ["web": "app:2@sha256:two"]
         let times: [Date] = [UpdateTests.now, UpdateTests.now + delay]
         var memory = ImageUpdateState()
-        for time in times { memory.note(request, point: RestorePoint(time: time), units: units, now: time) }
+        for time in times { memory.note(images, in: "site", point: RestorePoint(time: time), units: units, now: time) }
         #expect(memory.runs["site_web"]?.mark?.time == times[isKept ? 0 : 1])
     }
 }

@@ -143,7 +143,7 @@ struct UpdateTests {
         #expect(unit.isOwn && unit.settings.policy == .auto)
         #expect(unit.settings.rule.wait == 3600)
         #expect(unit.settings.rule.trial == 9)
-        #expect(unit.pages.map(\.address) == ["https://a.example/now"])
+        #expect(unit.settings.watches?.map(\.address) == ["https://a.example/now"])
     }
 
     @Test(arguments: [9000.0, -9000]) func `a clock that jumps leaves the waiting time as it is`(hours: Double) throws {
@@ -154,44 +154,11 @@ struct UpdateTests {
         #expect(try Self.reason(unit, memory, hours: hours + 2) == "")
     }
 
-    @Test func `the services of a unit are updated in their order, and only a job does not go back`() throws {
-        func job(_ image: String) throws -> Docker.Service {
-            try Self.service("job", image) {
-                $0["Spec"]["Labels"][Labels.run] = "a"
-                $0["Spec"]["TaskTemplate"]["RestartPolicy"]["Condition"] = "none"
-            }
-        }
-        var (run, _) = try Self.begun([job(Self.old), Self.service()])
-        let (half, whole) = try ([job(Self.new), Self.service()], [job(Self.new), Self.service("web", Self.new)])
-        let done = try Self.task("job", Self.new, "complete")
-        #expect(try run.next(services: [job(Self.old), Self.service()], tasks: []) == .write(service: "site_job"))
-        #expect(
-            try run.next(services: half, tasks: [Self.task("job", Self.new, "running")])
-                == .wait("site_job is starting")
-        )
-        #expect(run.next(services: half, tasks: [done]) == .write(service: "site_web"))
-        #expect(try run.next(services: whole, tasks: [done, Self.task("web", Self.new, "running")]) == .serving)
-        run.phase = .goingBack
-        #expect(run.next(services: whole, tasks: []) == .write(service: "site_web"))
-        #expect(try run.next(services: half, tasks: [Self.task("web", Self.old, "running")]) == .serving)
-    }
-
-    @Test func `a task that fails once fails the update, and a manually deployed image supersedes it`() throws {
-        let (run, _) = try Self.begun([Self.service()])
-        let tasks = try ["failed", "running"].map { try Self.task("web", Self.new, $0) }
-        #expect(
-            try run.next(services: [Self.service("web", Self.new)], tasks: tasks)
-                == .failed("site_web: it failed", isSure: true)
-        )
-        #expect(try run.next(services: [Self.service("web", "app:2@sha256:other")], tasks: tasks) == .overtaken)
-        #expect(run.next(services: [], tasks: []) == .overtaken)
-    }
-
     @Test
     func `an inconclusive failure is retried once, then the digest is refused with a morning notice`() throws {
         var (_, memory) = try Self.begun([Self.service()])
         for count in 0...1 {
-            memory.fail("site_web", because: "exit code 1", isSure: false, known: [], at: Self.now)
+            memory.fail("site_web", because: "exit code 1", isSure: false, at: Self.now)
             memory.end("site_web", now: Self.now)
             #expect(memory.refusals.count == count)
             #expect(memory.notices.count == count)
@@ -229,9 +196,24 @@ struct UpdateTests {
 
     @Test func `an update that the operator rolled back is not called refused`() throws {
         var (_, memory) = try Self.begun([Self.service()])
-        memory.fail("site_web", because: "ada rolled it back", isSure: true, known: [], at: nil)
+        memory.fail("site_web", because: "ada rolled it back", isSure: true, at: nil)
         memory.end("site_web", now: Self.now)
         #expect(memory.runs["site_web"]?.outcome?.contains("was undone (ada") == true)
+    }
+
+    @Test func `a notice replaces the one with its topic, whatever their texts are`() {
+        var memory = ImageUpdateState()
+        memory.tell("first", next: "", at: Self.now, topic: .updated(unit: "a"))
+        memory.tell("other", next: "", at: Self.now, topic: .offered(unit: "a"))
+        memory.tell("second", next: "", at: Self.now, topic: .updated(unit: "a"))
+        #expect(memory.notices.map(\.text) == ["other", "second"])
+    }
+
+    @Test func `a clock jump is distinguished from drift and from a long gap`() {
+        let watch = ClockJumpDetector(date: Self.now, elapsed: .zero)
+        #expect(watch.jump(date: Self.now + 3660, elapsed: .seconds(60)) == 3600)
+        #expect(watch.jump(date: Self.now + 90, elapsed: .seconds(60)) == 0)
+        #expect(watch.jump(date: Self.now + 9000, elapsed: .seconds(1200)) == 0)
     }
 
     @Test func `the webhook prefers a public name`() throws {

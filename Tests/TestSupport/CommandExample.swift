@@ -27,7 +27,8 @@ package struct CommandExample: Sendable {
             lines: [
                 "status --format json", "storage --format json", "jobs --format json", "alerts list --format json",
                 "version --format json",
-                "events --limit 1 --format json", "init --name weather-watch", "check --format json",
+                "events site --since 1d --until 1s --limit 1 --format json", "init --name weather-watch",
+                "check --format json",
                 "requests --status 2xx --path / --since 1h --until 1s --limit 5 --format json", "requests --summary",
                 "check --show site", "check --notes", "metrics up --since 1h --step 10m --format json",
                 "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json",
@@ -109,6 +110,10 @@ package struct CommandExample: Sendable {
         Self(
             test: "a build runs only after a change, and a failed or broken one leaves the old page",
             lines: ["deploy shop --yes --rebuild"]
+        ),
+        Self(
+            test: "MediaWiki goes through good and bad releases and back, by apply and by a token",
+            lines: ["rollback NAME --list --format json", "rollback NAME --to 3", "rollback NAME --with-data --yes"]
         ),
         Self(
             test: "the guide's pipelines release a good image, and fail for one that is rolled back",

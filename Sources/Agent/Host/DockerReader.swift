@@ -46,7 +46,8 @@ struct DockerReader: Sendable {
             }
             status.docker = version.version
             status.containersRunning = (try? await containers.get())?.filter { $0.state == .running }.count
-            status.swarm = HostStatus.Swarm(role: .manager, reachable: false, problem: "it is electing a leader")
+            status.swarm = HostStatus.Swarm(role: .manager, reachable: false, problem: "it may be electing a leader")
+            status.swarm?.isSlow = true
         }
     }
 
@@ -76,7 +77,9 @@ struct DockerReader: Sendable {
                 nodes: nodes
             )
         case .failure(let error):
-            return HostStatus.Swarm(role: .manager, reachable: false, problem: "\(error)")
+            var swarm = HostStatus.Swarm(role: .manager, reachable: false, problem: "\(error)")
+            swarm.isSlow = (error as? Failure)?.kind == .timeout ? true : nil
+            return swarm
         }
     }
 }

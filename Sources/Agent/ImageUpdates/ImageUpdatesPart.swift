@@ -14,15 +14,15 @@ struct ImageUpdatesPart: AgentPart {
     let system = ImageUpdatesSystem.name
     let peerPostPaths: Set<String> = [
         ImageUpdatesAPI.fetch.path, ImageUpdatesAPI.imagePushed.path, ImageUpdatesAPI.hookCalled.path,
-        ReleasesAPI.release.path,
+        TokensAPI.release.path,
     ]
     let store: UpdateStore
-    private let controller: UpdateController
-    private let releases: ReleaseHandlers
+    let controller: UpdateController
+    private let releases: TokenHandlers
 
     init(_ context: AgentContext, volumes: VolumeFiles) {
         let registry = context.settings.registry
-        store = UpdateStore(docker: context.docker, registry: registry)
+        store = UpdateStore(docker: context.docker, registry: registry, directory: context.paths.stackSettings)
         let fetcher = ImageFetcher(
             docker: Docker.Client(http: context.http, socket: context.paths.docker, deadline: ImageFetcher.timeout)
                 .whileProgressing,
@@ -37,27 +37,25 @@ struct ImageUpdatesPart: AgentPart {
                 store: store,
                 watch: RegistryPoller(store: store, own: registry) { await fetcher.facts(of: $0) },
                 fetcher: fetcher,
-                errors: RouteErrors(peers: context.peers),
+
                 volumes: volumes,
                 agent: context.agent
             )
         )
-        releases = ReleaseHandlers(controller: controller)
+        releases = TokenHandlers(controller: controller)
     }
 
     var services: [any Service] { [controller] }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         controller.starter.fetcher.add(to: router)
-        controller.starter.errors.add(to: router)
+
         releases.addRoutes(to: router)
+        router.serve(ImageUpdatesAPI.settings) { _ in store.stacks }
         router.serve(ImageUpdatesAPI.list) { _ in try await statuses() }
         router.serve(ImageUpdatesAPI.check) { call in
             try await check(call.query("name"), listsTags: call.query("tags") == "true")
             return try await statuses(withFixed: false)
-        }
-        router.accept(ImageUpdatesAPI.restorePoint) { call in
-            try await controller.starter.prepareDeployment(try await call.body())
         }
         router.serve(ImageUpdatesAPI.request) { call in
             let request = try await call.body()
@@ -135,9 +133,9 @@ struct ImageUpdatesPart: AgentPart {
                 "\(unit.name) has no tasks to verify an update with; resume it first"
             )
         }
-        let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
+
         try await store.change { memory in
-            guard memory.obey(request, for: unit, tasks: tasks) else { throw changed }
+            guard memory.obey(request, for: unit) else { throw changed }
         }
         await context.journal.note(
             who: request.who,
@@ -146,6 +144,6 @@ struct ImageUpdatesPart: AgentPart {
             detail: request.image
         )
         controller.offered.raise()
-        controller.begun.raise()
+        store.begun.raise()
     }
 }

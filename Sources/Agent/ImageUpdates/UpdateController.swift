@@ -7,8 +7,8 @@ import Planning
 import Systems
 import Timeouts
 
-/// Schedules image updates while this host is the Swarm leader. Checking registries, preparing updates and verifying
-/// them run concurrently, because each can take minutes.
+/// Schedules image updates while this host is the Swarm leader. Checking registries and preparing updates run
+/// concurrently, because each can take minutes.
 struct UpdateController: CancellableService {
     /// The delays in the image update loops. A wake-up signal ends a normal delay early, but cooldowns always run in
     /// full.
@@ -30,8 +30,8 @@ struct UpdateController: CancellableService {
     var time = Stopwatch()
     /// `pushed` signals a push to the estate's registry. `called` signals a call of the webhook for other registries.
     let pushed = WakeSignal(), called = WakeSignal()
-    /// `offered` signals that an update may be ready to start. `begun` signals that one has started.
-    let offered = WakeSignal(), begun = WakeSignal()
+    /// Signals that an update may be ready to start.
+    let offered = WakeSignal()
 
     private var context: AgentContext { starter.context }
     private var store: UpdateStore { starter.store }
@@ -41,7 +41,6 @@ struct UpdateController: CancellableService {
             group.addTask { await pollEstateRegistry() }
             group.addTask { await pollOtherRegistries() }
             group.addTask { await start() }
-            group.addTask { await verifyUpdates() }
         }
     }
 
@@ -99,17 +98,17 @@ struct UpdateController: CancellableService {
             let areQueued = !memory.queuedReleases.isEmpty
             var isSoon = false
             if precedence.isTurnOfReleases(areQueued: areQueued, isBusy: !memory.active.isEmpty, now: time.now()) {
-                try await ReleaseStarter(starter: starter).pass()
+                try await TokenReleaseStarter(starter: starter).pass()
                 isSoon = true
             } else if !memory.offers.isEmpty {
                 isSoon = try await starter.pass()
             }
-            if isSoon { begun.raise() }
+            if isSoon { store.begun.raise() }
             try await send(memory.due(now: now, zone: LocalZone.offset(at: now)))
             if memory.runs != tidiedRuns || time.now() - tidiedAt > Pause.tidying {
                 tidiedAt = time.now()
                 tidiedRuns = memory.runs
-                try await tidy(now: now)
+                try await tidy()
             }
             if areQueued { return Pause.trial }
             return isSoon ? Pause.awaitedStart : Pause.start
@@ -125,18 +124,6 @@ struct UpdateController: CancellableService {
             memory.shift(by: jump, now: now)
             if let services { memory.keep(services) }
             memory.expireReleases(now: now)
-        }
-    }
-
-    private func verifyUpdates() async {
-        var runner = UpdateRunner(context: context, store: store, errors: starter.errors, time: time)
-        await lead("following an image update", wokenBy: begun) {
-            guard await store.known?.active.isEmpty != true else { return Pause.idle }
-            if try await runner.pass() {
-                offered.raise()
-                pushed.raise()
-            }
-            return Pause.trial
         }
     }
 
@@ -161,14 +148,11 @@ struct UpdateController: CancellableService {
         try await store.change { $0.notices.removeAll(where: notices.contains) }
     }
 
-    /// Removes expired pre-update snapshots and unused image copies.
-    private func tidy(now: Date) async throws {
-        for (volume, names) in try await starter.volumes.snapshots(within: 60) {
-            for name in RestorePoint.expired(among: names, now: now) {
-                try await starter.volumes.removeSnapshot(name, of: volume)
-            }
-        }
+    /// Removes unused image copies.
+    private func tidy() async throws {
         guard try starter.volumes.config().engine == .ceph else { return }
-        _ = try await Shell.check(ImageUpdatesSystem.tidy(keeping: try await starter.fetcher.pruner.localWanted()))
+        _ = try await Shell.check(
+            ImageUpdatesSystem.tidy(keeping: try await starter.fetcher.pruner.localWanted(forAllReleases: true))
+        )
     }
 }

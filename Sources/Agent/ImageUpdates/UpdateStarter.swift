@@ -16,14 +16,14 @@ struct UpdateStarter: Sendable {
     let store: UpdateStore
     let watch: RegistryPoller
     let fetcher: ImageFetcher
-    let errors: RouteErrors
+
     let volumes: VolumeFiles
     let agent: AgentClient
 
-    private var storeHost: StoreHost {
+    var storeHost: StoreHost {
         StoreHost(name: context.settings.host, isAlone: context.peers.all.isEmpty, volumes: volumes)
     }
-    private var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
+    var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
 
     /// Starts the next image update, if one is due.
     ///
@@ -57,8 +57,8 @@ struct UpdateStarter: Sendable {
         return UpdateChoice(memory: memory, now: TaskClock.date, zone: LocalZone.offset(at: TaskClock.date))
     }
 
-    /// Whether no operator command and no rebalancing is running. Both take priority over automatic updates.
-    var isFree: Bool { get async { await !store.isMoving && ApplyLock.holder == nil } }
+    /// Whether no operator command, release or rebalancing is running. All take priority over automatic updates.
+    var isFree: Bool { get async { await store.isIdle && ApplyLock.holder == nil } }
 
     /// Builds an ``UpdateChoice`` that includes the estate's current health and backup status.
     func choice() async throws -> UpdateChoice {
@@ -99,7 +99,7 @@ struct UpdateStarter: Sendable {
         try await store.change { $0.begin(run, of: unit.name) }
     }
 
-    /// Pulls the image, and records the state against which the update is judged.
+    /// Pulls the image, and makes sure that the previous one stays available.
     ///
     /// - Returns: the update, or nil if it can no longer start.
     func prepare(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) async throws -> UpdateRun? {
@@ -118,13 +118,7 @@ struct UpdateStarter: Sendable {
         )
         let staysWithFiles = !hasCeph && !context.peers.all.isEmpty
         run.addedVolumes = try await fetcher.addedVolumes(for: image, in: unit.services, staysWithFiles: staysWithFiles)
-        run.setBaseline(try await PageProbe(context: context, stack: run.stack).baseline(of: unit.pages))
-        let baseline = await store.known?.errorBaseline(of: unit.name, now: run.began)
-        run.errorsBefore = if let baseline { baseline } else { await errors.count(run.routes, within: 600) }
-        run.mark = try await restorePoint(of: unit.settings)
-        let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)])
-        run.known = tasks.map(\.id)
-        run.closedBefore = await RoutePorts(context.table.current()).closed(of: unit.services, tasks: tasks)
+        if let errors = await store.known?.errorBaseline(of: unit.name, now: run.began) { run.errorsBefore = errors }
         // The pull may have taken minutes, so check the preconditions again.
         guard try await store.units().contains(where: { $0.name == unit.name && $0.image == unit.image }), await isFree,
             offer.isAsked || context.suspects.current.isEmpty
@@ -162,31 +156,5 @@ struct UpdateStarter: Sendable {
             .refused,
             "the running image is not in any registry, so a rollback would be impossible; `trivet update apply` updates anyway"
         )
-    }
-
-    /// Takes the restore point for a deployment, which changes the images itself.
-    func prepareDeployment(_ request: RestorePointRequest) async throws {
-        guard let stack = store.stacks.first(where: { $0.stack == request.stack }) else {
-            throw Planning.Failure(.refused, "this host has no update settings for \(request.stack)")
-        }
-        let updated = try await store.units()
-        let units: [UpdateUnit] = updated + (try await store.fixedUnits())
-        let point = try await restorePoint(of: stack)
-        try await store.change { $0.note(request, point: point, units: units, now: TaskClock.date) }
-    }
-
-    /// Creates a restore point for the whole stack, because an application also changes the data of its database
-    /// container.
-    private func restorePoint(of stack: StackUpdates) async throws -> RestorePoint? {
-        let services = try await context.docker.services(filters: ["label": ["\(Labels.stack)=\(stack.stack)"]])
-        let time = Date(timeIntervalSince1970: TaskClock.date.timeIntervalSince1970.rounded(.up))
-        var point = RestorePoint(time: time)
-        // Capture databases last. Their restore point must wait for the next whole second, so volume snapshots use that
-        // time.
-        for store in AllStores.replaceable.reversed() {
-            try await store.capture(stack, services: services, in: &point, on: storeHost)
-        }
-        point.noteOmissions(of: services)
-        return point.items.isEmpty && point.omitted == nil ? nil : point
     }
 }

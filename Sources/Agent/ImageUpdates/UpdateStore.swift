@@ -19,6 +19,10 @@ actor UpdateStore {
     private(set) var progress: [String: String] = [:]
     /// Whether rebalancing is currently moving a task.
     private(set) var isMoving = false
+    /// The stacks whose releases are under way.
+    private var releasing: Set<String> = []
+    /// Raised when an update or a release may need the leader's attention.
+    nonisolated let begun = WakeSignal()
     private var allowance = ReleaseAllowance()
 
     init(docker: Docker.Client, registry: String?, directory: String = ImageUpdatesSystem.directory) {
@@ -95,7 +99,13 @@ actor UpdateStore {
         known = nil
         knownUnits = []
         progress = [:]
+        releasing = []
     }
+
+    func note(releasing stacks: Set<String>) { releasing = stacks }
+
+    /// Whether no task is being moved, and no release is under way.
+    var isIdle: Bool { !isMoving && releasing.isEmpty }
 
     func note(_ words: String?, of unit: String) { progress[unit] = words }
 
@@ -104,7 +114,7 @@ actor UpdateStore {
 
     /// Blocks updates while rebalancing moves a task. Returns false if an update or another move is in progress.
     func beginMove() -> Bool {
-        guard !isMoving, progress.isEmpty, known?.active.isEmpty ?? true else { return false }
+        guard isIdle, progress.isEmpty, known?.active.isEmpty ?? true else { return false }
         isMoving = true
         return true
     }

@@ -1,4 +1,4 @@
-package import FoundationEssentials
+import FoundationEssentials
 import Logging
 package import Systems
 import Timeouts
@@ -60,7 +60,14 @@ package actor Journal {
     }
 
     /// Returns the entries, newest first.
-    package func entries(since: Date? = nil, limit: Int = 100) throws -> [JournalEntry] {
+    package func entries(_ filter: EventFilter = EventFilter(), limit: Int = 100) throws -> [JournalEntry] {
+        let isSifted: Bool = filter.until != nil || !filter.names.isEmpty
+        return Array(
+            try entries(since: filter.since, limit: isSifted ? self.limit : limit).filter(filter.admits).prefix(limit)
+        )
+    }
+
+    private func entries(since: Date?, limit: Int) throws -> [JournalEntry] {
         try database.rows(
             "SELECT id, time, host, who, what, subject, detail FROM entry WHERE time >= ? ORDER BY id DESC LIMIT ?",
             .real(since?.timeIntervalSince1970 ?? 0),

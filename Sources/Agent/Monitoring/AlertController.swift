@@ -11,8 +11,8 @@ struct AlertController: CancellableService {
     let alertmanagers: Alertmanagers
     let docker: Docker.Client
     let journal: Journal
-    /// Problems that only alerts detect, published here so that `trivet status` shows them too.
-    let problems: ObservableValue<[String]>
+    /// The firing alerts, published here so that `trivet status` shows them too.
+    let problems: ObservableValue<SystemHealth?>
     let leader: LeaderTask
 
     func work() async {
@@ -25,13 +25,13 @@ struct AlertController: CancellableService {
             try await silenceDrainedHosts()
         } following: {
             firing = nil
-            problems.put([])
+            problems.put(nil)
         }
     }
 
     private func record(_ before: inout [String: String]?) async {
         guard let alerts = try? await alertmanagers.any({ try await $0.alerts() }) else { return }
-        problems.put(Self.problems(alerts))
+        problems.put(Self.health(alerts))
         let firing = alerts.filter { alert in
             ["critical", "warning"].contains(alert.labels["severity"]) && alert.status?.inhibitedBy.isEmpty != false
         }.reduce(into: [:]) { $0[$1.fingerprint ?? ""] = $1.annotations["summary"] ?? "" }
@@ -57,19 +57,31 @@ struct AlertController: CancellableService {
             + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
     }
 
-    /// Returns the summaries of alerts about watches, the operator's rules and notifications, for `trivet status`.
-    /// Other alerts are left out, because that command detects engine, host and service problems itself.
-    static func problems(_ alerts: [Alertmanager.Alert]) -> [String] {
-        let own = [
-            DefaultAlert.watchFailed, .watchStale, .watchUnreadable, .heartbeatMissed, .notificationsFailing,
-        ].map(\.rawValue)
-        return alerts.compactMap { alert -> String? in
-            let name = alert.labels["alertname"] ?? ""
-            let isListed = own.contains(name) || name == RuleGroup.watchAlert || name == RuleGroup.failureAlert
-            let isCriticalRule = alert.labels[CustomRules.label] != nil && alert.labels["severity"] == "critical"
-            guard isListed || isCriticalRule, alert.status?.silencedBy.isEmpty != false else { return nil }
-            return alert.annotations["summary"]?.visible
-        }.sorted()
+    /// The critical alerts whose conditions the status checks itself. They keep firing for a minute after the end.
+    private static let checkedByStatus: [DefaultAlert] = [
+        .hostDown, .swarmNoLeader, .routeDown, .serviceDown, .storageBroken, .databaseDown, .postgresDown, .mountStuck,
+    ]
+
+    /// Lists the firing alerts for `trivet status`. Critical ones and those about watches are problems.
+    static func health(_ alerts: [Alertmanager.Alert]) -> SystemHealth? {
+        let serious: [String] =
+            [DefaultAlert.watchStale, .watchUnreadable, .heartbeatMissed].map(\.rawValue)
+            + [RuleGroup.watchAlert, RuleGroup.failureAlert]
+        var health = SystemHealth()
+        for alert in alerts where alert.status?.silencedBy.isEmpty != false {
+            let name: String = alert.labels["alertname"] ?? ""
+            guard let summary = alert.annotations["summary"]?.visible,
+                !checkedByStatus.contains(where: { $0.rawValue == name })
+            else { continue }
+            if alert.labels["severity"] == "critical" && name != "Test" || serious.contains(name) {
+                health.problems.append(summary)
+            } else if alert.labels["severity"] == "warning", alert.status?.inhibitedBy.isEmpty != false {
+                health.notes.append(summary)
+            }
+        }
+        health.problems.sort()
+        health.notes.sort()
+        return health == SystemHealth() ? nil : health
     }
 
     /// Creates or renews a silence for each drained host. The silences expire if no agent renews them.

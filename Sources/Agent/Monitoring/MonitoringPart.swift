@@ -24,7 +24,7 @@ struct MonitoringPart: AgentPart {
     private let table: RoutingTableController
     private let disks = ObservableValue<[DiskHealth.Disk]>([])
     private let files = ObservableValue<StorageStatus?>(nil)
-    private let problems = ObservableValue<[String]>([])
+    private let problems = ObservableValue<SystemHealth?>(nil)
 
     var heartbeats: HeartbeatStore { watches.heartbeats }
 
@@ -154,7 +154,7 @@ struct MonitoringPart: AgentPart {
         )
     }
 
-    func health() async -> SystemHealth? { problems.value.isEmpty ? nil : SystemHealth(problems: problems.value) }
+    func health() async -> SystemHealth? { problems.value }
 
     func metrics(_ page: inout MetricsPage) async {
         page.family(

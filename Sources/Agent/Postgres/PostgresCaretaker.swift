@@ -8,6 +8,8 @@ import Timeouts
 /// the primary, and repairs a member that is stuck.
 actor PostgresCaretaker: CancellableService {
     private static let interval = Duration.seconds(15)
+    /// The time for which a response of Patroni outlasts later timeouts.
+    private static let validity = Duration.seconds(30)
 
     /// The latest report, or nil if the estate has no PostgreSQL.
     nonisolated let report = ObservableValue<HostPostgres?>(nil)
@@ -20,6 +22,8 @@ actor PostgresCaretaker: CancellableService {
     private let etcd = EtcdClient { try await Shell.run($0) }
     private let patroni = PatroniClient { try await Shell.run($0) }
     private var figures: Timestamped<PostgresFigures?>?
+    private var lastServer: Timestamped<PostgresServer?>?
+    private var hasTimedOut = false
     private var stuck = StuckMember()
     private var handover: Task<Void, any Error>?
 
@@ -56,7 +60,8 @@ actor PostgresCaretaker: CancellableService {
             figures = Timestamped(value: try? await client.value(of: PostgresFigures.query, within: 10))
         }
         let before = report.value?.server
-        let server = await refresh()?.server
+        var server = await refresh()?.server
+        if hasTimedOut { server = await refresh(within: 10)?.server }
         guard cluster.isReplicated, cluster.hosts.contains(host) else { return }
         let hasBetterHost = server?.synchronousStandbys.contains { !drained.contains($0) } == true
         if server?.isPrimary == true, drained.contains(host), hasBetterHost {
@@ -68,18 +73,28 @@ actor PostgresCaretaker: CancellableService {
         await repairIfStuck(server, in: cluster)
     }
 
-    /// Reads the member's state now. Its timeouts are shorter than the time for which `trivet status` waits.
+    /// Reads the member's state now. The usual timeout is shorter than the time for which `trivet status` waits. After
+    /// a timeout, a recent response of Patroni still counts, because a busy host's server goes on working.
     @discardableResult
-    func refresh() async -> HostPostgres? {
+    func refresh(within seconds: Double = 1) async -> HostPostgres? {
         guard let cluster = config() else { return nil }
         var new = HostPostgres(members: cluster.hosts)
         if cluster.hosts.contains(host) {
-            async let hasQuorum = etcd.isHealthy(within: 1)
-            new.server = try? await patroni.server(within: 1)
+            async let health = etcd.health(within: seconds)
+            var isSilent = false
+            do { new.server = try await patroni.server(within: seconds) } catch {
+                isSilent = (error as? Failure)?.kind == .timeout
+            }
+            if !isSilent { lastServer = Timestamped(value: new.server) }
+            if isSilent, let lastServer, lastServer.age < Self.validity { new.server = lastServer.value }
             if new.server?.isReady != true {
                 new.candidates = try? await etcd.keys(mayBeStale: true, within: 0.3).candidates
             }
-            new.hasQuorum = await hasQuorum
+            let hasQuorum: Bool? = await health
+            hasTimedOut = isSilent
+            new.hasQuorum = hasQuorum ?? false
+            new.isSlow =
+                (isSilent && new.server == nil) || (hasQuorum == nil && new.server?.isReady == true) ? true : nil
             new.figures = figures?.value ?? nil
         }
         report.put(new)

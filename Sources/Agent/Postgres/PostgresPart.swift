@@ -60,6 +60,7 @@ struct PostgresPart: AgentPart, StatusContributor {
             report.server?.isPrimary == true && hasStandby ? 1 : 0
         )
         guard report.members.contains(host) else { return }
+        add("trivet_postgres_unknown", "1 if the member does not respond in time.", report.isSlow == true ? 1 : 0)
         add(
             "trivet_postgres_member_ready",
             "1 if the server and etcd work.",

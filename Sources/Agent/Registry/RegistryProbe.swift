@@ -57,6 +57,9 @@ struct RegistryProbe: RegistryHost {
             // After several unfinished updates, a task can be older than both specs.
             for task in tasks where task.service == service.id { add(task.image, "the service \(name)") }
         }
+        for history in try await context.docker.releaseHistories() {
+            for kept in history.keptImages { add(kept.image, "release \(kept.release) of \(history.stack)") }
+        }
         for (name, offer) in state.offers { add(offer.image, "a pending update of \(name)") }
         for (name, update) in state.runs {
             for image in [update.before, update.offer.from] { add(image, "a rollback of \(name)") }

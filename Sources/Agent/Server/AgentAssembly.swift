@@ -61,6 +61,8 @@ struct AgentAssembly {
             writer: core.database.writer,
             updates: parts.packageUpdates.news,
             images: parts.imageUpdates.store,
+            frontPages: parts.releases.frontPages,
+            boot: BootRecord(path: context.paths.boot),
             version: version
         )
         let metrics = Metrics(tableController: context.table, peers: context.peers, parts: parts.all, version: version)

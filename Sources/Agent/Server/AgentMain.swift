@@ -106,6 +106,10 @@ package enum AgentMain {
             readers: settings.alertmanagers == nil ? nil : try AgentTLS.server(paths, for: MonitoringSystem.name),
             version: version
         )
+        let boot = BootRecord(path: paths.boot)
+        if let event = boot.noteStart(of: settings.host) {
+            await assembly.journal.note(what: event.what, subject: event.subject, detail: event.detail)
+        }
         let cause = AgentStops(host: settings.host).lastCause.map { "; the previous agent ended: \($0)" } ?? ""
         await assembly.journal.note(
             what: JournalEntry.What.agentStarted,
@@ -118,6 +122,6 @@ package enum AgentMain {
         )
         // Limit the graceful shutdown, because followed logs and open peer connections would delay it.
         configuration.maximumGracefulShutdownDuration = .milliseconds(500)
-        try await Signals.run(ServiceGroup(configuration: configuration))
+        try await Signals.run(ServiceGroup(configuration: configuration)) { boot.noteStop() }
     }
 }

@@ -6,6 +6,7 @@ struct AgentParts {
     let space: SpacePart
     let packageUpdates: PackageUpdatesPart
     let imageUpdates: ImageUpdatesPart
+    let releases: ReleasesPart
     /// All parts, in start order. A new system adds its part here, and to `SimulatedParts` in the tests.
     let all: [any AgentPart]
 
@@ -22,6 +23,7 @@ struct AgentParts {
         }
         let monitoring = MonitoringPart(context, storage: storage)
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
+        releases = ReleasesPart(updates: imageUpdates.controller)
         all = [
             AgentStops(host: context.settings.host),
             MeshPart(settings: context.settings, journal: context.journal),
@@ -47,6 +49,7 @@ struct AgentParts {
             JobsPart(context, heartbeats: monitoring.heartbeats),
             ConsolePart(context),
             imageUpdates,
+            releases,
             StandbyImagesPart(context: context, store: imageUpdates.store, space: space.spaceGuard),
             RegistryPart(context, volumes: volumes.files),
             BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),

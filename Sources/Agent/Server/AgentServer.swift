@@ -52,7 +52,7 @@ struct AgentServer: Sendable {
         router.serve(SwarmAPI.dockerStart) { _ in DockerProcess.running?.noted }
         router.serve(StatusAPI.estate) { call in
             let isFollowed = call.query("followed") == "true"
-            return await status.estate(isFollowed: isFollowed)
+            return await status.estate(isFollowed: isFollowed, withPages: call.query("pages") == "true")
         }
         router.accept(StatusAPI.nextChange) { _ in
             try await tableController.awaitActivity(upTo: .seconds(4))
@@ -77,7 +77,7 @@ struct AgentServer: Sendable {
 
     private func addEvents(to router: Router<BasicRequestContext>) {
         router.serve(JournalAPI.events) { call in
-            try await journal.entries(since: call.request.since, limit: call.request.limit)
+            try await journal.entries(call.request.eventFilter, limit: call.request.limit)
         }
         router.serve(JournalAPI.estateEvents) { call in
             try await estateEvents(call.request)
@@ -91,11 +91,11 @@ struct AgentServer: Sendable {
     }
 
     private func estateEvents(_ request: Request) async throws -> EstateEvents {
-        let since = request.since.map { Int($0.timeIntervalSince1970) }
-        async let others = status.peers.ask(JournalAPI.events.query("limit", request.limit).query("since", since))
-        var merged = EstateEvents(events: try await journal.entries(since: request.since, limit: request.limit))
+        let filter = request.eventFilter
+        async let others = status.peers.ask(JournalAPI.events.selecting(filter).query("limit", request.limit))
+        var merged = EstateEvents(events: try await journal.entries(filter, limit: request.limit))
         for reply in await others {
-            merged.events += reply.value ?? []
+            merged.events += (reply.value ?? []).filter(filter.admits)
             merged.missing[reply.peer.name] = reply.problem
         }
         merged.events.sort { ($0.time, $0.host, $0.id) > ($1.time, $1.host, $1.id) }
@@ -109,9 +109,14 @@ extension Request {
     /// Whether the request must be served from this host alone. Peers set this to prevent further forwarding.
     var isLocal: Bool { uri.queryParameters["local"] == "true" }
 
-    /// The `since` query parameter, which is given as Unix time.
-    var since: Date? {
-        uri.queryParameters["since"].flatMap { Double($0) }.flatMap {
+    var eventFilter: EventFilter {
+        let names: [String] = uri.queryParameters["names"]?.split(separator: ",").map(String.init) ?? []
+        return EventFilter(since: time("since"), until: time("until"), names: names)
+    }
+
+    /// Reads a query parameter that is given as Unix time.
+    private func time(_ name: Substring) -> Date? {
+        uri.queryParameters[name].flatMap { Double($0) }.flatMap {
             (0...1e11).contains($0) ? Date(timeIntervalSince1970: $0) : nil
         }
     }

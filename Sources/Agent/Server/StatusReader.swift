@@ -22,6 +22,8 @@ struct StatusReader: Sendable {
     let writer: WriterController
     let updates: ObservableValue<PackageUpdates?>
     var images: UpdateStore?
+    var frontPages: FrontPages?
+    var boot: BootRecord?
     var units = UnitHealth()
     var endings: @Sendable () -> [String] = { AgentTLS.endings() }
     let version: String
@@ -38,6 +40,7 @@ struct StatusReader: Sendable {
         status.release = facts.release
         status.kernel = facts.kernel
         status.uptime = facts.uptime
+        status.hasJustBooted = boot?.isRecent == true ? true : nil
         status.load = facts.load
         status.memory = facts.memory
         status.disk = facts.disk
@@ -105,7 +108,8 @@ struct StatusReader: Sendable {
     ///
     /// - Parameter isFollowed: whether the caller polls every second. It then gets a cached Ceph status, because that
     ///   query is the slowest.
-    func estate(isFollowed: Bool) async -> EstateStatus {
+    /// - Parameter withPages: whether to request the routes' front pages, as a person who reads the status expects.
+    func estate(isFollowed: Bool, withPages: Bool = false) async -> EstateStatus {
         async let own = host()
         async let others = peers.ask(StatusAPI.host)
         async let services = Result.of {
@@ -113,7 +117,7 @@ struct StatusReader: Sendable {
             return try await self.services()
         }
         async let storage = storageStatus(upTo: isFollowed ? .seconds(60) : .zero)
-        async let routes = routes()
+        async let routes = routes(withPages: withPages, isFollowed: isFollowed)
         let hosts =
             await [own]
             + others.map { reply in
@@ -159,9 +163,15 @@ struct StatusReader: Sendable {
         return report
     }
 
-    private func routes() async -> [RouteStatus] {
+    private func routes(withPages: Bool, isFollowed: Bool) async -> [RouteStatus] {
         guard let table = await tableController.current() else { return [] }
-        return await UpstreamCheck().statuses(of: table)
+        let routes: [RouteStatus] = await UpstreamCheck().statuses(of: table)
+        guard withPages, let frontPages else { return routes }
+        // The status waits longer for a lost host anyway.
+        let isHostLost: Bool = tableController.isFailingOver
+        let age: Duration = isFollowed ? .seconds(isHostLost ? 5 : 30) : .milliseconds(500)
+        let patience = TimeoutFactor.stretch(Duration.milliseconds(isHostLost ? 1900 : isFollowed ? 200 : 1000))
+        return await frontPages.adding(to: routes, upTo: age, patience: patience)
     }
 
     func estateContainers() async -> EstateContainers {

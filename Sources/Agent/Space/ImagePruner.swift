@@ -24,12 +24,19 @@ struct ImagePruner: Sendable {
         }
     }
 
-    func localWanted() async throws -> [String] {
+    /// - Parameter forAllReleases: whether to include every kept release, and not only each stack's previous one. Hosts
+    ///   can pull the older images again.
+    func localWanted(forAllReleases: Bool = false) async throws -> [String] {
+        var released: [String] = []
+        for history in try await docker.releaseHistories() {
+            let recent: [Int?] = [history.current, history[history.current]?.previous]
+            released += history.keptImages.filter { forAllReleases || recent.contains($0.release) }.map(\.image)
+        }
         let stored = try await docker.numbered(labelled: Labels.updates).last
         let kept =
             try stored.map { try StatusCoding.decoder().decode(ImageUpdateState.self, from: Data($0.content)).kept }
             ?? []
-        return try await kept
+        return try await kept + released
             + docker.services().flatMap { service in
                 [service.spec, service.previousSpec].compactMap { $0?.taskTemplate?.containerSpec?.image }
             }

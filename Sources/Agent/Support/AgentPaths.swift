@@ -7,6 +7,9 @@ struct AgentPaths: Sendable {
     var docker = HostPaths.dockerSocket
     var caddy = HostPaths.caddySocket
     var table = "/var/lib/trivet/routes.json"
+    var stackSettings = ImageUpdatesSystem.directory
+    var releaseKey = ImageUpdatesSystem.releaseKey
+    var boot = "/var/lib/trivet/boot"
     var updates = "/var/lib/trivet/updates.since"
     var olderPeers = "/var/lib/trivet/older-peers"
     var heartbeats = "/var/lib/trivet/heartbeats.json"

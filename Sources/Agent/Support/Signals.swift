@@ -5,7 +5,8 @@ import Timeouts
 
 /// Shuts a service group down gracefully on SIGTERM or SIGINT.
 enum Signals {
-    static func run(_ services: ServiceGroup) async throws {
+    /// - Parameter noteStop: runs as soon as the signal arrives.
+    static func run(_ services: ServiceGroup, noteStop: @escaping @Sendable () -> Void = {}) async throws {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
         let sources = [SIGTERM, SIGINT].map { number in
             _ = signal(number, SIG_IGN)
@@ -19,6 +20,7 @@ enum Signals {
             group.addTask { try await services.run() }
             group.addTask {
                 for await _ in stream {
+                    noteStop()
                     await services.triggerGracefulShutdown()
                     // Exit after a short wait even if peer connections or followed logs are still open. No data is
                     // lost, and a slow shutdown would prolong the time for which peers treat this host as dead.

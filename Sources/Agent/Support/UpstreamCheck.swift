@@ -76,9 +76,12 @@ struct UpstreamCheck: Sendable {
     enum ProbeResult { case connection, refusal, silence }
 
     /// A single host has the loopback address, at which Docker's proxy accepts connections in place of the task.
+    func address(of upstream: RoutingTable.Upstream) -> String {
+        (upstream.address == "127.0.0.1" ? bridgeAddress() : nil) ?? upstream.address
+    }
+
     func probe(_ upstream: RoutingTable.Upstream) async -> ProbeResult {
-        let address = upstream.address == "127.0.0.1" ? bridgeAddress() : nil
-        return await probe(address ?? upstream.address, upstream.port)
+        await probe(address(of: upstream), upstream.port)
     }
 
     func probe(_ address: String, _ port: Int) async -> ProbeResult {

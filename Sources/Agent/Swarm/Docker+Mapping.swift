@@ -51,7 +51,8 @@ extension Docker.Service {
             stack: stack,
             routes: [Labels.routes, Labels.relayedPorts].compactMap { spec.labels?[$0] }.flatMap(RouteLabel.parse),
             isPaused: spec.labels?[Labels.paused] == nil ? nil : true,
-            metrics: MetricsLabel(spec.labels?[Labels.metrics])
+            metrics: MetricsLabel(spec.labels?[Labels.metrics]),
+            provenTasks: provenTasks
         )
     }
 

@@ -78,7 +78,7 @@ actor RoutingTableController {
     func current() -> RoutingTable? {
         guard let table else { return nil }
         let serving = lingering.serving(early.adding(to: table, now: .now), now: .now)
-        return serving.without(departures.current(now: .now)).avoiding(suspects.current)
+        return serving.without(departures.current(now: .now)).avoiding(suspects.current).preferringProvenTasks
     }
 
     /// Returns the latest reading of the Swarm, or nil on a worker node.

@@ -38,7 +38,8 @@ package struct TrivetCommand: AsyncParsableCommand {
         CommandGroup(
             name: "Deployment",
             subcommands: [
-                AddCommand.self, DeployCommand.self, ImageCommand.self, UpdateCommand.self, TokenCommand.self,
+                AddCommand.self, DeployCommand.self, RollbackCommand.self, ImageCommand.self, UpdateCommand.self,
+                TokenCommand.self,
             ]
         ),
         CommandGroup(

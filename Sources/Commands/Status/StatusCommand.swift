@@ -12,8 +12,9 @@ struct StatusCommand: AsyncParsableCommand {
         commandName: "status",
         abstract: "Show the estate's health and fault tolerance, with its hosts, services, routes and ports.",
         discussion: """
-            The first line is the verdict. Problems follow, with the most serious first, and then warnings, suggested
-            commands and tables. The verdict of a healthy estate starts with `all is well`.
+            The first line is the verdict. Problems follow, with causes before their effects, and then warnings,
+            suggested commands and tables. The verdict of a healthy estate starts with `all is well`. A front page
+            that responds with a server error and a critical alert are problems too.
 
             The first host that responds reports on the whole estate. It queries the other hosts with a timeout of 2
             seconds, and names those that do not respond. The command also works while trivet.yaml has errors, as long
@@ -35,7 +36,7 @@ struct StatusCommand: AsyncParsableCommand {
         let workspace = context.workspace
         let isText = format == .text
         async let closed: [Note] = isText ? workspace.ingressWarnings() : []
-        let status = try await EstateClient(context).status()
+        let status = try await EstateClient(context).status(withPages: true)
         switch format {
         case .json: try Listing.json(status)
         case .text: print(StatusText.render(status, closed: await closed, estate: try? workspace.draft()))
@@ -53,7 +54,7 @@ enum StatusText {
     static func render(_ status: EstateStatus, closed: [Note] = [], estate: Estate? = nil) -> String {
         let verdict = status.verdict.well ? Paint.green(status.verdict.line) : Paint.red(status.verdict.line)
         var parts = ["\(status.estate): \(verdict)"]
-        parts += status.verdict.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
+        parts += problems(status)
         var shown = Set(status.verdict.problems)
         let versions = status.versionNotes(operatorVersion: TrivetVersion.current.number)
         let warnings: [String] = status.notes + versions + closed.map(\.text) + status.missingSafeguards
@@ -63,7 +64,8 @@ enum StatusText {
         parts.append("")
         parts.append(Listing.table(status.hosts))
         if Quorum(hosts: status.hosts).isLost, !status.services.isEmpty || !status.routes.isEmpty {
-            parts += ["", Paint.red("The Swarm has no quorum, so this is the last known state:")]
+            let cause = Quorum(hosts: status.hosts).isUnknown ? "did not respond in time" : "has no quorum"
+            parts += ["", Paint.red("The Swarm \(cause), so this is the last known state:")]
         }
         if !status.services.isEmpty {
             parts += ["", Listing.table(ServiceRow.all(status.services, of: estate))]
@@ -76,8 +78,20 @@ enum StatusText {
         return parts.joined(separator: "\n")
     }
 
+    /// Indents consequences below their causes. Those of a boot end by themselves, so only the first few are shown.
+    private static func problems(_ status: EstateStatus) -> [String] {
+        let consequences: [String] = status.verdict.consequences ?? []
+        let hidden: [String] = status.isBooting && consequences.count > 6 ? Array(consequences.dropFirst(5)) : []
+        return status.verdict.problems.compactMap { (problem: String) -> String? in
+            guard consequences.contains(problem) else { return "  \(Paint.red("✗")) \(Terminal.visible(problem))" }
+            if problem == hidden.first { return "    - and \(hidden.count) more, which `--format json` lists" }
+            return hidden.contains(problem) ? nil : "    - \(Terminal.visible(problem))"
+        }
+    }
+
     /// Suggests commands that diagnose or fix the current problems.
     static func next(_ status: EstateStatus) -> [String] {
+        guard !status.isBooting else { return ["trivet status    shows in a minute whether any problem remains"] }
         let silent = status.hosts.filter { !$0.answered }.map(\.name)
         let short = status.services.filter { service in
             service.running < service.desired && !service.isUpdating
@@ -103,7 +117,9 @@ enum StatusText {
         next += status.services.compactMap { service in
             service.hold.map { "trivet service resume \(service.name)    gives up \($0.reason) instead" }
         }
-        if let first = short.first { next.append("trivet logs \(first.name)    shows the service's latest log lines") }
+        if let first = short.first?.name ?? status.routes.first(where: { $0.failure != nil })?.service {
+            next.append("trivet logs \(first)    shows the service's latest log lines")
+        }
         return next
     }
 }
@@ -152,5 +168,5 @@ extension EdgeRouteStatus: Listable {
 
 extension RouteStatus: Listable {
     static let columns = ["ROUTE", "SERVICE", "UPSTREAMS"]
-    var cells: [String] { [host, service, problem ?? "\(upstreams)"] }
+    var cells: [String] { [host, service, problem ?? failure ?? "\(upstreams)"] }
 }

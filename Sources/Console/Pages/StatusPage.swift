@@ -1,4 +1,5 @@
 import EngineTypes
+import Estate
 import FoundationEssentials
 import Platform
 import Systems
@@ -40,9 +41,10 @@ struct StatusPage: Page {
 
     private func banner(_ snapshot: Snapshot, _ now: Date, next: String) -> HTML {
         let verdict = snapshot.status.verdict
-        let more = verdict.problems.count - 1
+        let more = verdict.problems.count - (verdict.consequences ?? []).count - 1
         // The problem is not capitalised, because it may start with a host name.
-        let first = verdict.well ? "All is well" : verdict.problems.first ?? "Not healthy"
+        var first = verdict.well ? "All is well" : verdict.problems.first ?? "Not healthy"
+        if let sites = verdict.sites { first = "\(PageText.sentence(sites)) \(first)" }
         let others = more > 0 ? ", and \(PageText.count(more, "other problem"))" : ""
         // A single host is never fault-tolerant, so that needs no warning.
         let second =
@@ -104,9 +106,17 @@ struct StatusPage: Page {
 
     /// Merges problems, alerts and warnings. An alert that repeats a problem is listed only once.
     private func news(_ snapshot: Snapshot) -> [Notice] {
-        let alerts = (snapshot.alerts?.alerts ?? []).filter { $0.quiet == nil }
         let problems = snapshot.status.verdict.problems
-        let warnings: [String] = snapshot.status.notes + snapshot.status.missingSafeguards
+        // The alert about a lost host begins with the state of the sites, which the banner has.
+        let alerts = (snapshot.alerts?.alerts ?? []).filter { $0.quiet == nil }.map { alert in
+            var alert = alert
+            if alert.name == DefaultAlert.hostDown.rawValue {
+                alert.summary = problems.first(where: alert.summary.hasSuffix) ?? alert.summary
+            }
+            return alert
+        }
+        let notes: [String] = snapshot.status.notes.filter { note in !alerts.contains { $0.summary == note } }
+        let warnings: [String] = notes + snapshot.status.missingSafeguards
         return problems.map { problem in
             Notice(text: problem, isBad: true, next: alerts.first { $0.summary == problem }?.next ?? "")
         }
@@ -146,18 +156,21 @@ struct StatusPage: Page {
             rows.append("<div class=\"pair\"><span>Storage</span>\(state)</div>")
         }
         if let database = status.database {
-            let state =
-                database.problems.isEmpty
-                ? PageText.good(PageText.count(database.members.count, "member")) : PageText.bad(database.problems[0])
+            let present: Int = database.members.count { $0.state != nil }
+            let state = database.problems.first.map(PageText.bad) ?? members(present, of: database.members.count)
             rows.append("<div class=\"pair\"><span>Databases</span>\(state)</div>")
         }
         if let postgres = status.postgres {
-            let state =
-                postgres.problems.first.map(PageText.bad)
-                ?? PageText.good(PageText.count(postgres.members.count, "member"))
+            let present: Int = postgres.members.count { postgres.isReady($0.host) }
+            let state = postgres.problems.first.map(PageText.bad) ?? members(present, of: postgres.members.count)
             rows.append("<div class=\"pair\"><span>PostgreSQL</span>\(state)</div>")
         }
         return rows.isEmpty ? "" : "<section><div class=\"head\"><h2>Data</h2></div>\(rows)</section>"
+    }
+
+    private func members(_ present: Int, of all: Int) -> HTML {
+        let count: String = PageText.count(all, "member")
+        return present == all ? PageText.good(count) : PageText.bad("\(present) of \(count)")
     }
 
     /// Lists the watches, except failing ones that already appear among the problems.

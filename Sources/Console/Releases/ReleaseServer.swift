@@ -165,7 +165,7 @@ struct ReleaseServer: Sendable {
 
     private func ask(_ request: ReleaseRequest) async -> Reply {
         let wire = request.isFollowing ? quickAgent : agent
-        guard let answer = try? await wire.send(.post, ReleasesAPI.release.target, body: AgentBody.encode(request))
+        guard let answer = try? await wire.send(.post, TokensAPI.release.target, body: AgentBody.encode(request))
         else { return .silence }
         let status = HTTPResponse.Status(code: answer.status)
         if status.kind == .clientError, status != .misdirectedRequest { return .refusal(status, answer.text) }

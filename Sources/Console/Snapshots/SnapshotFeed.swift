@@ -12,7 +12,7 @@ struct SnapshotFeed: Sendable {
     /// Completes the status of a host that sees only a part of the estate.
     let whole: @Sendable (EstateStatus) async throws -> EstateStatus
 
-    private static let status = StatusAPI.estate.query("followed", true)
+    private static let status = StatusAPI.estate.query("followed", true).query("pages", true)
 
     /// Runs until the host is lost or `hear` returns false.
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {

@@ -26,7 +26,9 @@ extension PostgresStore {
 
     package static func primary(in status: PostgresStatus) throws -> String {
         guard let primary = status.primary else {
-            throw Failure(.refused, "PostgreSQL has no primary", words: status.problems.first, next: "trivet db status")
+            let what =
+                status.isUnknown ? "it is unknown which host is PostgreSQL's primary" : "PostgreSQL has no primary"
+            throw Failure(.refused, what, words: status.problems.first, next: "trivet db status")
         }
         return primary
     }

@@ -82,8 +82,10 @@ extension Docker {
 
         /// Docker's error if it could not start the container, whose program has then not run.
         private var startError: String? {
-            guard status?.state == .failed, let error = status?.error else { return nil }
-            return error.hasPrefix("starting container failed") ? error : nil
+            guard status?.state == .failed || status?.state == .rejected, let error = status?.error else { return nil }
+            // Docker removes a host's network with its last container, and can do so just as the next one needs it.
+            let isOfNetwork: Bool = error.contains("error while removing network")
+            return error.hasPrefix("starting container failed") || isOfNetwork ? error : nil
         }
 
         /// Whether the container could not be started for a reason other than a missing or unusable program.

@@ -29,6 +29,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var isPausedInFile: Bool?
     /// The one service to deploy, if all others are to stay as they are for now.
     package var onlyService: String?
+    /// The serving tasks of the services whose first new replica is checked alone, by the service's full name.
+    package var heldServices: [String: [String]]?
     /// How long a deployment waits for each job, in seconds.
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.

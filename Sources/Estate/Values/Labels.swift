@@ -80,6 +80,14 @@ package enum Labels {
     package static let nestedVolumes = "trivet.nested-volumes"
     /// Holds the Compose file's image of a service with `update: token`. A released image stays while this is current.
     package static let declaredImage = "trivet.declared-image"
+    /// Marks the Swarm config with a stack's releases, and holds the stack's name.
+    package static let releases = "trivet.releases"
+    /// Marks the Swarm configs with the services that a release has replaced, and holds `STACK/NUMBER`.
+    package static let releaseSpecs = "trivet.release-specs"
+    /// Lists the tasks that get all of a service's visitors while a release checks its first replica.
+    package static let provenTasks = "trivet.proven-tasks"
+    /// Holds a service's own update settings, as JSON, while a release overrides them.
+    package static let ownUpdateConfig = "trivet.own-update-config"
 }
 
 /// The reason why Trivet paused a service automatically.

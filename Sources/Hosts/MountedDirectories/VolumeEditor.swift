@@ -1,5 +1,6 @@
 import Escaping
 import FoundationEssentials
+import Glibc
 import Planning
 
 /// Serves a ``VolumeFilesRequest`` on a host. See docs/internals/files.md, "Mounted directories".
@@ -40,8 +41,16 @@ package struct VolumeEditor: Sendable {
             return []
         case .edit(let volume, let edits, let files, let revision):
             defer { try? FileManager.default.removeItem(atPath: staging(of: volume)) }
-            try edit(volume, edits, record: files, revision: revision)
+            let sent = try open(staging(of: volume))
+            try edit(volume, edits, record: files, revision: revision) { edit in
+                (try Self.parent(of: edit, in: sent), Paths.name(of: edit.path))
+            }
             return []
+        case .revert(let revisions, let isTrial):
+            let problems: [String] = try revisions.sorted { $0.key < $1.key }.compactMap { volume, revision in
+                try revert(volume, to: revision.isEmpty ? nil : revision, isTrial: isTrial)
+            }
+            return try Self.json(problems)
         }
     }
 
@@ -67,9 +76,12 @@ package struct VolumeEditor: Sendable {
 
     private static func json(_ value: some Encodable) throws -> [UInt8] { Array(try JSONEncoder().encode(value)) }
 
-    private func place(of volume: String) -> String { "\(root)/volumes/\(volume)" }
+    func place(of volume: String) -> String { "\(root)/volumes/\(volume)" }
     private func staging(of volume: String) -> String { "\(root)/.making/seed-\(volume)" }
-    private func records(of volume: String) -> CopyRecords { CopyRecords(directory: "\(root)/.copied", volume: volume) }
+    func earlierFiles(of volume: String) -> EarlierFiles {
+        EarlierFiles(directory: "\(root)/.copied/.earlier", volume: volume)
+    }
+    func records(of volume: String) -> CopyRecords { CopyRecords(directory: "\(root)/.copied", volume: volume) }
 
     private func open(_ path: String) throws -> OpenDirectory {
         guard let directory = try OpenDirectory.at(path) else { throw Failure(.failed, "\(path) has disappeared") }
@@ -92,7 +104,7 @@ package struct VolumeEditor: Sendable {
     }
 
     /// Returns the volume's record, with the edits that an interrupted copy has already made.
-    private func record(of volume: String) throws -> FileListing? {
+    func record(of volume: String) throws -> FileListing? {
         let top = try open(place(of: volume))
         let mark = try CopyRecords.Mark.read(from: top)
         guard var record = try records(of: volume).load(mark.record) else { return nil }
@@ -119,14 +131,23 @@ package struct VolumeEditor: Sendable {
         return file.kind == .file && sizes.contains(file.size) ? try parent.reading(file, named: name) : file
     }
 
+    /// Finds the content of an edit's new file: a directory, and the file's name in it.
+    typealias Source = (FileEdit) throws -> (directory: OpenDirectory, name: String)
+
     /// - Parameter edits: the edits, with each directory before its entries.
-    private func edit(_ volume: String, _ edits: [FileEdit], record files: FileListing, revision: String?) throws {
+    func edit(_ volume: String, _ edits: [FileEdit], record files: FileListing, revision: String?, from source: Source)
+        throws
+    {
         let top = try open(place(of: volume))
-        let sent = try open(staging(of: volume))
         for edit in edits {
             try Self.require(edit.old, at: edit, in: top)
-            if edit.needsContent { try Self.require(edit.new, at: edit, in: sent) }
+            guard edit.needsContent, let new = edit.new else { continue }
+            let (directory, name) = try source(edit)
+            guard try Self.find(name, in: directory, sizes: [new.size])?.hasContent(of: new) == true else {
+                throw Self.changed(edit)
+            }
         }
+        try keepFiles(replacedBy: edits, for: files, in: volume)
         let store = records(of: volume)
         // Mark the volume first. After an interruption, its services then restart, and its files can be told apart.
         var mark = CopyRecords.Mark(revision: revision)
@@ -139,12 +160,32 @@ package struct VolumeEditor: Sendable {
             try Self.require(old, at: edit, in: top)
             try Self.parent(of: edit, in: top).remove(Paths.name(of: edit.path), isDirectory: old.kind == .directory)
         }
-        for edit in edits { try Self.put(edit, in: top, from: sent) }
+        for edit in edits { try Self.put(edit, in: top, from: source) }
         try CopyRecords.Mark(record: id, listing: ListedFile.digest(of: files), revision: revision).write(to: top)
         try store.removeOldest()
+        try earlierFiles(of: volume).removeOldest(amongVolumesIn: "\(root)/volumes")
     }
 
-    private static func put(_ edit: FileEdit, in top: OpenDirectory, from sent: OpenDirectory) throws {
+    /// Keeps what a rollback to the volume's present revision needs.
+    private func keepFiles(replacedBy edits: [FileEdit], for next: FileListing, in volume: String) throws {
+        let top = try open(place(of: volume))
+        let earlier = earlierFiles(of: volume)
+        let mark = try CopyRecords.Mark.read(from: top)
+        if mark.pending == nil {
+            // A volume without a record has the new files at all other paths.
+            var files: FileListing = try record(of: volume) ?? next
+            for edit in edits where files[edit.path] == next[edit.path] { files[edit.path] = edit.old }
+            try earlier.remember(records(of: volume).save(files), as: mark.revision)
+        }
+        let kept = try earlier.open()
+        for edit in edits where !edit.changesOnlyMode {
+            guard var old = edit.old, old.kind == .file else { continue }
+            (old.user, old.group, old.mode) = (Int(geteuid()), Int(getegid()), 0o600)
+            try kept.put(old, named: old.content, from: (Self.parent(of: edit, in: top), Paths.name(of: edit.path)))
+        }
+    }
+
+    private static func put(_ edit: FileEdit, in top: OpenDirectory, from source: Source) throws {
         guard var new = edit.new else { return }
         let name = Paths.name(of: edit.path)
         let replaced: ListedFile? = edit.old?.kind == new.kind ? edit.old : nil
@@ -160,7 +201,7 @@ package struct VolumeEditor: Sendable {
         let ids: [String] = edit.owner?.splitBytes(at: ":", keepingEmpty: true) ?? []
         new.user = ids.first.flatMap { Int($0) } ?? new.user
         new.group = ids.dropFirst().first.flatMap { Int($0) } ?? new.group
-        try directory.put(new, named: name, from: edit.needsContent ? try parent(of: edit, in: sent) : nil)
+        try directory.put(new, named: name, from: edit.needsContent ? try source(edit) : nil)
     }
 
     private static func parent(of edit: FileEdit, in top: OpenDirectory) throws -> OpenDirectory {

@@ -6,11 +6,13 @@ import Planning
 /// Adds the services' ``ContainerSettings`` to the specs that `docker stack deploy` submits. A second update would
 /// restart the tasks again, and would replace the spec that Swarm rolls back to.
 extension Stack {
-    /// Runs a `docker` command, through a relay if a service has such settings.
+    /// Runs a `docker` command, through a relay if a service has such settings or is held after its first replica.
     ///
     /// - Parameter directory: the deployment's directory, which only root can enter.
     func runAddingSettings(_ deployment: Command, in directory: String) async throws -> CommandResult {
-        guard services.contains(where: { $0.containerSettings != nil }) else { return try await Shell.run(deployment) }
+        guard heldServices?.isEmpty == false || services.contains(where: { $0.containerSettings != nil }) else {
+            return try await Shell.run(deployment)
+        }
         let socket = "\(directory)/docker.sock"
         var command = deployment
         command.arguments = ["--host", "unix://\(socket)"] + deployment.arguments
@@ -20,7 +22,9 @@ extension Stack {
         return try await relay.serve(at: socket) { try await Shell.run(relayed) }
     }
 
-    func addingSettings(to spec: JSONValue) -> JSONValue {
+    func addingSettings(to submitted: JSONValue) -> JSONValue {
+        var spec = submitted
+        if let tasks = heldServices?[spec["Name"].text ?? ""] { UpdateOverride.hold(&spec, servedBy: tasks) }
         let service: Service? = services.first { "\(name)_\($0.name)" == spec["Name"].text }
         guard let settings = service?.containerSettings else { return spec }
         var container = spec["TaskTemplate"]["ContainerSpec"]

@@ -53,6 +53,11 @@ extension Stack: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         if let names = change.loginUpdates { return try await updateLogins(of: names, Self.docker) }
+        var stack = self
+        try await stack.rollOut(change, report: report)
+    }
+
+    private mutating func rollOut(_ change: Change, report: @escaping Reporter) async throws {
         try? FileManager.default.removeItem(atPath: directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         try HostFile.makeDirectory("\(directory)/docker")
@@ -63,6 +68,11 @@ extension Stack: HostResource {
         }
         let version = try await Self.commandVersion()
         let there = try await deployed()
+        // A job waits for all replicas of the services that it needs, so those cannot be held.
+        let needed: [String] = services.filter(\.isJob).flatMap(\.needs)
+        let replaced = there.filter { isReplaced($0, images: change.images ?? [:]) && !needed.contains($0.name) }
+        let holdable: [String] = replaced.map { "\(name)_\($0.name)" }
+        heldServices = change.release?.heldServices.filter { holdable.contains($0.key) }
         try checkBuilds(over: there)
         try await check(change.images ?? [:], over: there)
         try await ImageHistory(Self.docker).record(stack: name)
@@ -93,7 +103,7 @@ extension Stack: HostResource {
         } else {
             try await deploy(document, ["--prune"], report: report)
         }
-        await removeUnused()
+        await removeUnused(keeping: change.release?.keptAttachments ?? [])
     }
 
     private static let knownCommandVersion = Mutex<String?>(nil)
@@ -164,14 +174,14 @@ extension Stack: HostResource {
         return Array(Set(images)).sorted()
     }
 
-    /// Removes the stack's unused secrets and configs. They are immutable in Swarm, so each change leaves an old one
-    /// behind.
-    private func removeUnused() async {
+    /// Removes the stack's secrets and configs that no kept release needs. They are immutable in Swarm, so each change
+    /// leaves an old one behind.
+    private func removeUnused(keeping kept: [String]) async {
         guard let query = try? Self.docker.filters(["label": ["\(Labels.stack)=\(name)"]]) else { return }
         for kind in ["secret", "config"] {
             let listed: [JSONValue]? = try? await Self.docker.get("/\(kind)s", query: query)
             let names: [String] = (listed ?? []).compactMap { $0["Spec"]["Name"].text }
-            for old in names where !text.shown.contains(old) {
+            for old in names where !text.shown.contains(old) && !kept.contains(old) {
                 // Ignore errors, because Docker refuses to remove a secret or config that a service still uses. The
                 // next deployment tries again.
                 _ = try? await Shell.run(Command("docker", [kind, "rm", old]))

@@ -75,6 +75,11 @@ extension Stack {
         services.contains { $0.name == there.name && $0.mountedFilesLabel(over: there) != there.mountedFiles }
     }
 
+    /// Whether a deployment may replace the service's tasks.
+    func isReplaced(_ there: Observed.Service, images: [String: String]) -> Bool {
+        !isUnchanged(there, images: images) || restartsForEdits(there)
+    }
+
     /// Builds the Compose document to deploy. It uses the plan's images and keeps paused services stopped.
     func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
         -> StackDocument

@@ -168,8 +168,8 @@ extension OpenDirectory {
 
     /// Creates an entry under a temporary name and renames it, so that it appears whole, with its mode and owner.
     ///
-    /// - Parameter source: the directory that has a file's content under the same name.
-    func put(_ file: ListedFile, named name: String, from source: OpenDirectory?) throws {
+    /// - Parameter source: the directory that has a file's content, and the file's name there.
+    func put(_ file: ListedFile, named name: String, from source: (directory: OpenDirectory, name: String)?) throws {
         let temporary = Self.temporary
         removeTemporary()
         defer { removeTemporary() }
@@ -183,7 +183,7 @@ extension OpenDirectory {
         case .file, .other:
             let target = try openEntry(temporary, O_WRONLY | O_CREAT | O_EXCL)
             defer { close(target) }
-            try source?.forEachPiece(of: name) { piece in
+            try source?.directory.forEachPiece(of: source?.name ?? "") { piece in
                 var rest = Array(piece)
                 while !rest.isEmpty {
                     let count = unsafe write(target, rest, rest.count)

@@ -36,8 +36,11 @@ package struct EstateClient: Workflow {
 
     /// Returns the estate's status. If the first response is incomplete, it queries all hosts and uses the most
     /// complete one.
-    package func status() async throws -> EstateStatus {
-        let first = try await get(StatusAPI.estate)
+    ///
+    /// - Parameter withPages: whether to request the routes' front pages too.
+    package func status(withPages: Bool = false) async throws -> EstateStatus {
+        let route = StatusAPI.estate.query("pages", withPages ? true : nil)
+        let first = try await get(route)
         guard first.isPartial else { return first }
 
         let hosts = try workspace.draft().hosts
@@ -47,7 +50,7 @@ package struct EstateClient: Workflow {
                     // The timeout keeps an unreachable host from delaying the result.
                     try? await withDeadline(seconds: 5) {
                         try await connections.withAny([host], fallback: false) {
-                            try await $0.get(StatusAPI.estate, within: 5)
+                            try await $0.get(route, within: 5)
                         }
                     } onExpiry: {
                         Failure(.timeout, "no response")
@@ -57,6 +60,18 @@ package struct EstateClient: Workflow {
             return await group.reduce(into: [first]) { views, view in if let view { views.append(view) } }
         }
         return EstateStatus.best(of: views) ?? first
+    }
+
+    /// Returns the status for a command that would refuse to work on a bad one. It asks again while a timeout has left
+    /// PostgreSQL's state unknown.
+    package func certainStatus() async throws -> EstateStatus {
+        var last = try await status()
+        for attempt in 0..<8 where last.postgres?.isUnknown == true {
+            if attempt == 0 { say("PostgreSQL's state is unknown, because its hosts are busy; asking again") }
+            try await time.sleep(.seconds(3))
+            last = try await status()
+        }
+        return last
     }
 
     /// Sends a request to one agent, and does not repeat it on another.

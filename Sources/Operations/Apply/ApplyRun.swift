@@ -150,20 +150,19 @@ struct ApplyRun: Workflow {
             await show(.planned(survey.plan.steps))
             let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
             let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
-            let execution = Execution(survey: survey, hosts: hosts, isStopping: { interrupts.stopping }) {
+            var execution = Execution(survey: survey, hosts: hosts, isStopping: { interrupts.stopping }) {
                 await show($0)
             }
+            execution.releases = await releases(for: survey)
             let failures = await execution.run()
-            guard failures.isEmpty, !interrupts.stopping else { return failures }
             interrupts.watch()
-            let failedRollOuts = await follower.follow(
-                intent.estate.stacks,
-                timeout: .seconds(timeout),
-                stopping: { interrupts.stopping }
-            ) { line in await show(.note(host: nil, line)) }
-            guard failedRollOuts.isEmpty else { return failedRollOuts }
+            let outcome = await follower.follow(execution, after: failures, timeout: .seconds(timeout)) { line in
+                await show(.note(host: nil, line))
+            }
+            guard outcome.failures.isEmpty, !interrupts.stopping else { return outcome.failures }
             guard !isStepOfSwap else { return await execution.cleanUp() }
-            shortcomings = await follower.shortcomings(
+            shortcomings = outcome.remarks.map(\.visible)
+            shortcomings += await follower.shortcomings(
                 in: intent.estate,
                 hasNewRecords: survey.plan.steps.contains { $0.system == DNSSystem.name && $0.isClusterAction },
                 stopping: { interrupts.stopping }
@@ -171,6 +170,15 @@ struct ApplyRun: Workflow {
             return await execution.cleanUp()
         }
         return (failures, shortcomings)
+    }
+
+    private func releases(for survey: Survey) async -> StackReleases {
+        var origin = ReleaseOrigin(.deployment, who: dialogue.operatorName)
+        if survey.plan.steps.contains(where: \.isRelease), let git = await checkouts.gitState() {
+            origin.commit = git.commit
+            origin.hasUncommittedChanges = git.uncommitted.isEmpty ? nil : true
+        }
+        return StackReleases(by: origin, barriers: survey.barriers, isFinal: isStepOfSwap, time: time)
     }
 
     /// Records the whole run on every host whose agent responds, so that the event outlives any of them.

@@ -1,3 +1,4 @@
+import Estate
 package import Planning
 import Systems
 
@@ -9,11 +10,48 @@ package struct Execution: Sendable {
     var time = Stopwatch()
     /// Returns true once the operator has pressed Ctrl-C. Running steps then finish, and no new ones start.
     var isStopping: @Sendable () -> Bool = { false }
+    var releases = StackReleases()
     let sink: ProgressSink
     private let turnstile = Turnstile()
 
     /// Executes the plan and returns all failures, or an empty array on success.
     package func run() async -> [Failure] {
+        let failures = await performStages()
+        await releases.abandonRest(hosts)
+        return failures
+    }
+
+    /// Repeats the deployment of a stack whose release asks for it. The release has the result.
+    func deployAgain(_ stack: String) async {
+        guard let manager = releases.reported[stack]?.manager else { return }
+        for work in deployments where work.step.resource.name == stack {
+            await sink(.note(host: nil, "\(stack): Docker could not start a container, so it is deployed again"))
+            _ = await apply(work.item, work.step, on: manager)
+        }
+    }
+
+    private var deployments: [Work] {
+        survey.plan.steps.filter(\.isRelease).compactMap { (step: Plan.Step) -> Work? in
+            guard case .estate(let items) = survey.blueprint.stages[step.stage] else { return nil }
+            return items.first { $0.resource.id == step.resource }.map { (item: $0, step: step) }
+        }
+    }
+
+    /// Begins the releases of the stacks with mounted directories, because an edit there changes their pages at once.
+    private func announceEdits() async -> [Failure] {
+        guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else { return [] }
+        for work in deployments where work.step.change.action == .change {
+            guard case .stack(let stack) = work.item.resource,
+                stack.services.contains(where: { $0.revisions?.isEmpty == false })
+            else { continue }
+            do { try await releases.announce(stack, work.step.change, on: manager, hosts) } catch {
+                return [Failure.of(error)]
+            }
+        }
+        return []
+    }
+
+    private func performStages() async -> [Failure] {
         var failures: [Failure] = []
         var lost: Set<String> = []
         var broken: Set<SystemName> = []
@@ -30,7 +68,8 @@ package struct Execution: Sendable {
                 failures += new
             case .step(_, let step) where step is any CleanupStep: continue
             case .step(let system, let step):
-                let new = await perform(step, of: system, stage: index, without: lost)
+                var new: [Failure] = step is VolumeSeeding ? await announceEdits() : []
+                if new.isEmpty { new = await perform(step, of: system, stage: index, without: lost) }
                 if !new.isEmpty, step.isNeededBySystem { broken.insert(system) }
                 failures += new
                 if !new.isEmpty, step.isPrerequisite { return failures }
@@ -92,10 +131,11 @@ package struct Execution: Sendable {
     private func apply(_ item: Item, _ step: Plan.Step, on host: String) async -> Failure? {
         let sink = sink
         return await step.follow(sink, time) {
-            try await step.takeRestorePoint(on: host, hosts, sink)
-            try await hosts.apply(item.resource, step.change, system: item.system, on: host) { line in
-                await sink(.detail(step, line))
+            let report: Reporter = { line in await sink(.detail(step, line)) }
+            guard case .stack(let stack) = item.resource, step.isRelease else {
+                return try await hosts.apply(item.resource, step.change, system: item.system, on: host, report: report)
             }
+            try await releases.deploy(stack, step.change, on: host, hosts, report: report)
         }
     }
 

@@ -8,6 +8,8 @@ package import Systems
 package struct Survey: Sendable {
     package var blueprint: Blueprint
     package var plan: Plan
+    /// The reason why no rollback may pass the next release of a stack, by stack.
+    var barriers: [String: String] = [:]
 
     /// Reads every host and computes the plan, without changing anything.
     ///
@@ -44,6 +46,7 @@ package struct Survey: Sendable {
         blueprint.retire(from: hosts, full: full, selection: intent.selection)
         var plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures)
         let selected = blueprint
+        async let releases = ReleaseNotices.read(for: design, hosts)
         async let outlooks = outlooks(selected, hosts)
         async let stacks = DeployedStacks.read(selected, design: design, hosts)
         let read = await hosts.each { host in try await steps(on: host, of: hosts, blueprint: selected) }
@@ -57,7 +60,18 @@ package struct Survey: Sendable {
         let skipsStacks = plan.unseen.count > hostFailures
         add(await outlooks, to: &plan, skipsStacks: skipsStacks)
         await addObstaclesAndWarnings(to: &plan, blueprint, in: design, hosts)
-        return Survey(blueprint: blueprint, plan: plan)
+        let notices: [String] = await releases.warnings(about: plan)
+        if !notices.isEmpty { plan.warnings = notices + (plan.warnings ?? []) }
+        return Survey(blueprint: blueprint, plan: plan, barriers: barriers(of: plan, in: design))
+    }
+
+    private static func barriers(of plan: Plan, in design: Design) -> [String: String] {
+        let released = Set(plan.steps.filter(\.isRelease).map(\.resource.name))
+        var barriers: [String: String] = [:]
+        for stack in design.stacks where released.contains(stack.name) {
+            barriers[stack.name] = design.barrier(for: stack)
+        }
+        return barriers
     }
 
     private static func addObstaclesAndWarnings(

@@ -34,9 +34,14 @@ struct CheckoutGuard: Workflow {
         guard canAsk, dialogue.confirm("Remove what another checkout has added?") else { throw standing.refusal }
     }
 
+    /// Returns the version of the checkout's files, or nil outside of Git.
+    func gitState() async -> GitState? {
+        let composeFiles: [String] = intent.estate.stacks.flatMap { [$0.compose] + ($0.overrides ?? []) }
+        return await git.state(estateFile: workspace.file, composeFiles: composeFiles)
+    }
+
     /// Returns the history with this apply, or nil if there is nothing new to record.
     func history(after plan: Plan, of command: String, _ standing: CheckoutStanding) async -> ApplyHistory? {
-        let composeFiles: [String] = intent.estate.stacks.flatMap { [$0.compose] + ($0.overrides ?? []) }
         let record = ApplyRecord(
             id: String(UUID().uuidString.prefix(13)),
             checkout: standing.checkout.id,
@@ -44,7 +49,7 @@ struct CheckoutGuard: Workflow {
             who: dialogue.operatorName,
             command: command,
             time: Date(),
-            git: await git.state(estateFile: workspace.file, composeFiles: composeFiles),
+            git: await gitState(),
             stack: intent.selection.stack,
             hasChanged: !plan.isEmpty
         )

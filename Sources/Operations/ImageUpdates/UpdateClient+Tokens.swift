@@ -44,7 +44,7 @@ package struct IssuedToken: Sendable {
 
 extension UpdateClient {
     package func tokens() async throws -> [DeployToken] {
-        try await ask(ReleasesAPI.tokens).sorted { ($0.stack, $0.name) < ($1.stack, $1.name) }
+        try await ask(TokensAPI.tokens).sorted { ($0.stack, $0.name) < ($1.stack, $1.name) }
     }
 
     package func register(_ issued: IssuedToken) async throws {
@@ -63,13 +63,13 @@ extension UpdateClient {
             creator: who,
             now: Date()
         )
-        try await ask(ReleasesAPI.createToken, token)
+        try await ask(TokensAPI.createToken, token)
     }
 
     package func revoke(token name: String) async throws {
         let names = try await tokens().map(\.name)
         guard names.contains(name) else { throw Failure.unknown("the estate has no token", [name], among: names) }
-        try await ask(ReleasesAPI.revokeToken, TokenRevocation(name: name, who: dialogue.operatorName))
+        try await ask(TokensAPI.revokeToken, TokenRevocation(name: name, who: dialogue.operatorName))
         say("The token \(name) is revoked. A release that has already started runs to its end.")
     }
 }

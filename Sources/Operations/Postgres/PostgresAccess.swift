@@ -52,7 +52,7 @@ package struct PostgresAccess: Workflow {
 
     var cluster: PostgresCluster { PostgresCluster(spec, in: estate) }
 
-    package func status() async throws -> PostgresStatus { try PostgresStore.status(in: await agents.status()) }
+    package func status() async throws -> PostgresStatus { try PostgresStore.status(in: await agents.certainStatus()) }
 
     package func primary() async throws -> Host { try estate.chosen(PostgresStore.primary(in: await status())) }
 

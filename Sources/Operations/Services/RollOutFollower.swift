@@ -3,7 +3,7 @@ import EngineTypes
 package import Planning
 package import Systems
 
-/// Watches the rollout of a stack or service on one Swarm manager, until it succeeds or fails.
+/// Watches a change that makes no release, such as a restart, on one Swarm manager until it succeeds or fails.
 package struct RollOutFollower: Sendable {
     private let manager: SwarmManager
     private let hosts: any HostAccess
@@ -21,44 +21,6 @@ package struct RollOutFollower: Sendable {
         let manager = SwarmManager(manager, of: hosts)
         let earlier = (try? await manager.listing(where: rollOut.follows).taskIdentifiers) ?? []
         return RollOutFollower(manager: manager, hosts: hosts, rollOut: rollOut, earlier: earlier, time: time)
-    }
-
-    /// Records the existing tasks of several stacks with one listing. Both dictionaries are keyed by stack name.
-    static func begin(all rollOuts: [String: RollOut], on manager: String, of hosts: any HostAccess, time: Stopwatch)
-        async -> [String: RollOutFollower]
-    {
-        let before = await listing(of: Array(rollOuts.values), on: SwarmManager(manager, of: hosts))
-        return all(rollOuts, on: manager, of: hosts, earlier: before?.taskIdentifiers ?? [], time: time)
-    }
-
-    /// - Parameter earlier: the IDs of the tasks that existed before the change.
-    static func all(
-        _ rollOuts: [String: RollOut],
-        on manager: String,
-        of hosts: any HostAccess,
-        earlier: Set<String>,
-        time: Stopwatch
-    ) -> [String: RollOutFollower] {
-        let manager = SwarmManager(manager, of: hosts)
-        return rollOuts.mapValues {
-            RollOutFollower(manager: manager, hosts: hosts, rollOut: $0, earlier: earlier, time: time)
-        }
-    }
-
-    /// Returns the names of the stacks whose rollouts look complete in one listing.
-    static func complete(among followers: [String: RollOutFollower]) async -> Set<String> {
-        guard let manager = followers.values.first?.manager,
-            let swarm = await listing(of: followers.values.map(\.rollOut), on: manager)
-        else { return [] }
-        return Set(followers.filter { $0.value.isComplete(in: swarm) }.keys)
-    }
-
-    private func isComplete(in swarm: SwarmListing) -> Bool {
-        rollOut.judge(swarm.keeping(rollOut.follows), earlier: earlier) == .done
-    }
-
-    private static func listing(of rollOuts: [RollOut], on manager: SwarmManager) async -> SwarmListing? {
-        try? await manager.listing { service in rollOuts.contains { $0.follows(service) } }
     }
 
     /// The errors and logs collected during a rollout. Swarm soon discards failed tasks and their logs.
@@ -84,7 +46,7 @@ package struct RollOutFollower: Sendable {
     ) async -> Failure? {
         // Require two successful polls in a row, because a single one may catch Swarm between two steps.
         var good = 0
-        var observations = Observations(downloadsChecked: time.now(), checks: RollOutChecks(rollOut, earlier: earlier))
+        var observations = Observations(downloadsChecked: time.now(), checks: RollOutChecks(rollOut))
         do {
             return try await poll(within: timeout, telling: { await report("waiting for \($0)") }) {
                 guard !stopping() else { return .done(rollOut.left) }
@@ -165,15 +127,9 @@ package struct RollOutFollower: Sendable {
         let hasAdvanced = observations.progress.advances(swarm, earlier: earlier, activity: activity)
         let busy = Set(swarm.tasks.filter { !earlier.contains($0.id) }.map(\.host))
         let checks = await SlowStarts.checks(on: hosts.reachable.filter { busy.contains($0) }, of: hosts)
-        let step = observations.checks.next(swarm, checks: checks)
+        let judgement = observations.checks.next(swarm, earlier: earlier, checks: checks)
         observations.isMoving = hasAdvanced || observations.checks.isStarting
-        switch step {
-        case .judged(let judgement): return judgement
-        case .rollBack(let command):
-            // If Swarm refuses, the next look reports the failure without a rollback.
-            _ = try await manager.change(command)
-            return .waiting("Swarm to roll back")
-        }
+        return judgement
     }
 
     /// Returns the downloads on the host of each task that is pulling its image, by task.

@@ -79,7 +79,7 @@ extension Workflow {
             hosts: hosts,
             operatorName: dialogue.operatorName,
             time: time,
-            status: { try await agents.status() },
+            status: { try await agents.certainStatus() },
             services: { try await ServiceChanger.find(among: hosts, time: time) { say($0) }.services() },
             isStopping: stopping,
             say: { say($0) }

@@ -18,6 +18,8 @@ package enum VolumeFilesRequest: Codable, Sendable {
     case prepare(volume: String, record: FileListing, revision: String?)
     /// Makes the edits, with the content of the staging directory, and gives the volume the record.
     case edit(volume: String, edits: [FileEdit], record: FileListing, revision: String?)
+    /// Returns volumes to earlier revisions, and asks for a sentence about each whose files are no longer kept.
+    case revert(revisions: [String: String], isTrial: Bool)
 }
 
 /// A summary of what Trivet last copied into a volume.

@@ -20,8 +20,10 @@ package struct Change: Sendable, Equatable, Codable {
     /// For a stack, each service's image pinned to the planned digest. These are deployed even if the tags have moved
     /// since.
     package var images: [String: String]?
-    /// The new images that could migrate a stack's data, by service. Trivet takes a restore point before deploying them.
+    /// The new images that could migrate a stack's data, by service. `trivet update rollback` can undo them.
     package var riskyImages: [String: String]?
+    /// For a stack, the agent's instructions for the release. They are set just before the deployment.
+    package var release: ReleaseTerms?
     /// For a stack, the privileges that its services gain or lose.
     package var privileges: [PrivilegeChange]?
     /// For a stack that needs no deployment, the services that only get a new registry login.

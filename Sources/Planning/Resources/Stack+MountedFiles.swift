@@ -20,12 +20,15 @@ extension Stack.Service {
     }
 }
 
-extension Stack.Observed.Service {
-    fileprivate var revisions: [String: String] {
+extension Stack {
+    /// Reads the value of ``Labels/mountedFiles`` into the revision of each volume.
+    package static func revisions(inLabel label: String?) -> [String: String] {
         var revisions: [String: String] = [:]
-        for pair in (mountedFiles ?? "").splitBytes(at: " ") {
-            revisions[pair.bytes(before: "=")] = pair.bytes(after: "=")
-        }
+        for pair in (label ?? "").splitBytes(at: " ") { revisions[pair.bytes(before: "=")] = pair.bytes(after: "=") }
         return revisions
     }
+}
+
+extension Stack.Observed.Service {
+    fileprivate var revisions: [String: String] { Stack.revisions(inLabel: mountedFiles) }
 }

@@ -9,7 +9,7 @@ package struct PendingSwap: Sendable, Hashable {
     package enum Operation: Sendable, Hashable {
         /// The replacement of a volume by another.
         case replacement
-        /// The rollback of an update with its data.
+        /// The rollback of a stack or of an update with its data.
         case rollback
         case dumpRestore
         /// The restore of a whole stack, or its undo. The stamp is a part of the names of the replaced data.
@@ -33,6 +33,7 @@ package struct PendingSwap: Sendable, Hashable {
         var restoreCommand: String?
         var stamp: String?
         var move: MoveDirection?
+        var release: Int?
     }
 
     package let operation: Operation
@@ -49,7 +50,9 @@ package struct PendingSwap: Sendable, Hashable {
             command = "trivet volume replace \(stored.name ?? "VOLUME") \(stored.other ?? "OTHER")\(option)"
             return
         }
-        command = stored.restoreCommand ?? "trivet update rollback \(stored.name ?? "SERVICE") --with-data"
+        let name: String = stored.name ?? "SERVICE"
+        let rollback: String = stored.release.map { "rollback \(name) --to \($0)" } ?? "update rollback \(name)"
+        command = stored.restoreCommand ?? "trivet \(rollback) --with-data"
         if let direction = stored.move {
             operation = .move(direction)
         } else if let stamp = stored.stamp {
@@ -63,8 +66,15 @@ package struct PendingSwap: Sendable, Hashable {
         PendingSwap(decoding: Stored(kind: .replacement, name: volume, other: other, host: host, volumes: [volume]))
     }
 
-    package static func rollback(of unit: String?, items: [BackupItem], stacks: [String]) -> PendingSwap {
-        PendingSwap(decoding: record(of: unit, items: items, stacks: stacks))
+    /// - Parameters:
+    ///   - name: the stack, or the service of an update.
+    ///   - release: the release to which the stack returns, or nil for an update.
+    package static func rollback(of name: String?, to release: Int? = nil, items: [BackupItem], stacks: [String])
+        -> PendingSwap
+    {
+        var stored = record(of: name, items: items, stacks: stacks)
+        stored.release = release
+        return PendingSwap(decoding: stored)
     }
 
     package static func dumpRestore(of service: String, in stack: String, command: String) -> PendingSwap {
@@ -118,6 +128,8 @@ extension PendingSwap {
     /// The volume, service, dump or stack that is swapped. Earlier versions did not record the service of a rollback.
     package var name: String? { stored.name }
     package var volumes: [String] { stored.volumes }
+    /// The release to which a stack is being rolled back.
+    package var release: Int? { stored.release }
     /// The stacks that must not run at all during the swap.
     package var stacks: [String] { stored.stacks }
     /// The replacement volume. Earlier versions did not record it.

@@ -64,6 +64,9 @@ extension EstateStatus {
         return routes.map(\.host) + others
     }
 
+    /// Whether the problems may end by themselves, because all hosts respond and one has just booted.
+    package var isBooting: Bool { verdict.consequences != nil && hosts.allSatisfy(\.answered) }
+
     /// Picks the most complete of several hosts' status reports, because a host that is cut off from the others reports
     /// only part of the estate.
     package static func best(of views: [EstateStatus]) -> EstateStatus? {

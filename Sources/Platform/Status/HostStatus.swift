@@ -19,6 +19,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
         package var reachable: Bool
         /// Docker's error message if the Swarm does not work, for example after losing quorum.
         package var problem: String?
+        /// Whether Docker has timed out, which it does both on a busy host and without a leader.
+        package var isSlow: Bool?
         /// All nodes of the Swarm. The list is empty on a worker, and without quorum.
         package var nodes: [Node]
 
@@ -86,6 +88,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var kernel: String?
     /// Seconds since boot.
     package var uptime: Int?
+    /// Whether the host has booted so recently that its services may still be starting.
+    package var hasJustBooted: Bool?
     /// Load averages of 1, 5 and 15 minutes.
     package var load: [Double] = []
     /// The used and total memory in bytes.

@@ -14,6 +14,8 @@ package struct Quorum: Sendable, Equatable {
     package var hosts: Int
     /// Whether the managers seem to be electing a leader: most hosts respond, but none knows a leader yet.
     package var isElecting: Bool
+    /// Whether only timeouts speak for a lost quorum, although most hosts respond.
+    package var isUnknown: Bool
 
     package init(hosts: [HostStatus]) {
         let views = hosts.compactMap { $0.swarm?.nodes }.filter { !$0.isEmpty }
@@ -31,6 +33,8 @@ package struct Quorum: Sendable, Equatable {
         isElecting =
             !hasLeader && swarms.contains { $0.role == .manager && !$0.reachable }
             && hosts.count(where: \.answered) * 2 > hosts.count && hosts.count > 2
+        let hasTimedOut: Bool = hosts.contains { $0.swarm?.isSlow == true || $0.problem == HostStatus.dockerIsSilent }
+        isUnknown = !hasLeader && hasTimedOut && hosts.count(where: \.answered) * 2 > hosts.count
     }
 
     /// Whether the Swarm has no quorum. The status of services and routes is then only the last known one.
@@ -47,7 +51,10 @@ package struct Quorum: Sendable, Equatable {
     package var problems: [String] {
         var problems = down.map { "the Swarm sees \($0) as down" } + rebooting.map(continuation(of:))
         problems += drained.filter { !rebooting.contains($0) }.map(Self.resumption(of:))
-        if isElecting {
+        if isUnknown {
+            let cause = "its managers did not respond in time, and may be busy or electing a leader"
+            problems.insert("the state of the Swarm is unknown: \(cause)", at: 0)
+        } else if isElecting {
             problems.insert(
                 "the Swarm is electing a leader: containers keep running, and scheduling resumes shortly",
                 at: 0
@@ -74,6 +81,7 @@ package struct Quorum: Sendable, Equatable {
     /// Explains why the Swarm is not fault-tolerant.
     package func refusal(hosts: [HostStatus]) -> String {
         if self.hosts == 1 { return "not fault-tolerant: there is only one host" }
+        if isUnknown { return "it is unknown whether the estate is fault-tolerant" }
         if isElecting { return "not fault-tolerant: the Swarm is electing a leader" }
         if isLost { return "the Swarm has lost its quorum" }
         if managers == 1, let only = hosts.first(where: { $0.swarm?.role == .manager }) {

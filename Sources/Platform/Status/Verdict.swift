@@ -12,6 +12,10 @@ package struct Verdict: Sendable, Equatable, Codable {
     package var line: String
     /// See ``SystemHealth/gaps``.
     package var gaps: [String]?
+    /// Says whether visitors are served, such as `all 3 sites work`. It is there only while a host is lost or booting.
+    package var sites: String?
+    /// Those of the problems that follow from a host that is lost or booting. They come after their causes.
+    package var consequences: [String]?
 
     /// The verdict followed by one line per problem, for use in error messages.
     package var lineWithProblems: String { ([line] + problems).joined(separator: "\n") }
@@ -36,16 +40,13 @@ package struct Verdict: Sendable, Equatable, Codable {
         if let servicesProblem, !quorum.isLost {
             found.add(["no Swarm manager can list the services: \(servicesProblem)"], as: .hostFailure)
         }
-        if let storage { found.add(storage.problems, as: storage.severity == 2 ? .outage : .degraded) }
-        if let database {
-            let isWritable = database.members.contains { $0.state?.isPrimary == true }
-            found.add(database.problems, as: isWritable && database.memberWithoutMajority == nil ? .degraded : .outage)
-        }
         let postgres = PostgresStatus(hosts)
-        if let postgres { found.add(postgres.problems, as: postgres.isWritable ? .degraded : .outage) }
+        addProblems(of: storage, database, postgres, to: &found)
         for service in services { found.add(problem(of: service), as: service.running == 0 ? .outage : .degraded) }
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
-        for route in routes where !idle.contains(route.service) { found.add(problem(of: route), as: .outage) }
+        let served: [RouteStatus] = routes.filter { !idle.contains($0.service) }
+        for route in served { found.add(problem(of: route), as: .outage) }
+        if found.hasEffects { found.add(booting(hosts), as: .booting) }
         if database != nil || postgres != nil || services.contains(where: { $0.keepsFiles == true }) {
             found.add(hosts.compactMap(\.safeguards).problems, as: .overdue)
         }
@@ -59,15 +60,61 @@ package struct Verdict: Sendable, Equatable, Codable {
         let head = storage?.faultToleranceVerdict ?? "not fault-tolerant"
         let reason = data.map { problems.contains($0) ? "" : ": \($0)" } ?? ""
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
-        let count = problems.count == 1 ? "1 problem" : "\(problems.count) problems"
-        let first = problems.isEmpty ? "all is well" : "not healthy (\(count))"
+        let isHostAway: Bool = hosts.contains { !$0.answered } || !found.consequences.isEmpty
+        let sites: String? = isHostAway ? sites(of: served) : nil
+        let first: String = [sites, health(found)].compactMap { $0 }.joined(separator: "; ")
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
             line: "\(first); \(mayLose ? services.toleranceSentence : refusal)",
-            gaps: listedGaps(of: hosts)
+            gaps: listedGaps(of: hosts),
+            sites: sites,
+            consequences: found.consequences.isEmpty ? nil : found.consequences
         )
+    }
+
+    private static func addProblems(
+        of storage: StorageStatus?,
+        _ database: DatabaseStatus?,
+        _ postgres: PostgresStatus?,
+        to found: inout ProblemList
+    ) {
+        if let storage { found.add(storage.problems, as: storage.severity == 2 ? .outage : .degraded) }
+        if let database {
+            let isWritable = database.members.contains { $0.state?.isPrimary == true }
+            found.add(database.problems, as: isWritable && database.memberWithoutMajority == nil ? .degraded : .outage)
+        }
+        if let postgres {
+            found.add(postgres.problems, as: postgres.isWritable || postgres.isUnknown ? .degraded : .outage)
+        }
+    }
+
+    private static func health(_ found: ProblemList) -> String {
+        let causes: Int = found.sorted.count - found.consequences.count
+        guard causes > 0 else { return "all is well" }
+        let effects: Int = found.consequences.count
+        let more: String = effects == 0 ? "" : ", with \(effects) consequence\(effects == 1 ? "" : "s")"
+        return "not healthy (\(causes) problem\(causes == 1 ? "" : "s")\(more))"
+    }
+
+    /// Returns nil if there are no routes, or if nobody has asked for their pages.
+    private static func sites(of routes: [RouteStatus]) -> String? {
+        let pages: [RouteStatus] = routes.filter { $0.relayedPort == nil }
+        guard pages.contains(where: { $0.works != nil }) else { return nil }
+        let (down, unknown) = (pages.count { $0.works == false }, pages.count { $0.works == nil })
+        guard pages.count > 1 else { return down == 0 ? "the site works" : "the site is down" }
+        guard down + unknown > 0 else { return "all \(pages.count) sites work" }
+        let slow: String = unknown == 0 ? "" : ", and \(unknown) did not respond in time"
+        guard down > 0 else { return "\(pages.count - unknown) of \(pages.count) sites work\(slow)" }
+        return "\(down) of \(pages.count) sites \(down == 1 ? "is" : "are") down\(slow)"
+    }
+
+    private static func booting(_ hosts: [HostStatus]) -> String? {
+        let names: [String] = hosts.filter { $0.hasJustBooted == true }.map(\.name)
+        guard !names.isEmpty else { return nil }
+        let verb: String = names.count == 1 ? "has just booted, and its" : "have just booted, and their"
+        return "\(names.joined(separator: ", ")) \(verb) services may take a few minutes to start"
     }
 
     private static func listedGaps(of hosts: [HostStatus]) -> [String]? {
@@ -79,7 +126,7 @@ package struct Verdict: Sendable, Equatable, Codable {
         guard quorum.isLost else { return quorum.down.isEmpty ? .degraded : .outage }
         // Use a lower severity during a leader election or with a single host, so that the host failure that caused the
         // problem is listed first.
-        return quorum.isElecting || quorum.hosts == 1 ? .outage : .quorumLost
+        return quorum.isElecting || quorum.isUnknown || quorum.hosts == 1 ? .outage : .quorumLost
     }
 
     private static func addProblems(of host: HostStatus, to found: inout ProblemList) {
@@ -101,7 +148,7 @@ package struct Verdict: Sendable, Equatable, Codable {
 
     private static func problem(of route: RouteStatus) -> String? {
         if route.upstreams == 0 { return "\(route.host) has no healthy task behind it" }
-        return route.problem.map { "\(route.host): \($0)" }
+        return route.problem.map { "\(route.host): \($0)" } ?? route.failure
     }
 
     private static func problem(of service: ServiceStatus) -> String? {

@@ -23,6 +23,10 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         /// Whether the service is paused, in which case requests should not wait for a task.
         package var isPaused: Bool?
         package var upstreams: [Upstream]
+        /// The tasks that get all visitors while a release checks the service's first new replica.
+        package var provenTasks: [String]?
+        /// The new tasks that get no visitors meanwhile.
+        package var candidates: [Upstream]?
 
         package var key: RouteKey { RouteKey(host) }
     }
@@ -96,7 +100,8 @@ package struct RoutingTable: Sendable, Equatable, Codable {
                     service: service.name,
                     metrics: service.metrics.flatMap { $0.port == label.port ? path(of: $0) : nil },
                     isPaused: service.isPaused,
-                    upstreams: upstreams.sorted(by: before)
+                    upstreams: upstreams.sorted(by: before),
+                    provenTasks: service.provenTasks
                 )
             }
         }
@@ -140,6 +145,20 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         for index in table.routes.indices {
             let others = table.routes[index].upstreams.filter { !addresses.contains($0.address) }
             if !others.isEmpty { table.routes[index].upstreams = others }
+        }
+        return table
+    }
+
+    /// Returns the table without the tasks that a release has not checked yet, unless a route has no other tasks.
+    package var preferringProvenTasks: RoutingTable {
+        var table = self
+        for (index, route) in routes.enumerated() {
+            guard let proven = route.provenTasks else { continue }
+            let waiting: [Upstream] = (route.candidates ?? []).filter { !route.upstreams.contains($0) }
+            let all: [Upstream] = route.upstreams + waiting
+            let serving: [Upstream] = all.filter { proven.contains($0.task) }
+            table.routes[index].upstreams = serving.isEmpty ? all : serving
+            table.routes[index].candidates = all.filter { !proven.contains($0.task) }
         }
         return table
     }

@@ -12,6 +12,8 @@ package struct SwarmView: Sendable, Equatable, Codable {
         package var isPaused: Bool?
         /// The port and path at which the service's tasks expose metrics.
         package var metrics: MetricsLabel?
+        /// See ``RoutingTable/Route/provenTasks``.
+        package var provenTasks: [String]?
 
         package init(
             id: String,
@@ -19,7 +21,8 @@ package struct SwarmView: Sendable, Equatable, Codable {
             stack: String,
             routes: [RouteLabel],
             isPaused: Bool? = nil,
-            metrics: MetricsLabel? = nil
+            metrics: MetricsLabel? = nil,
+            provenTasks: [String]? = nil
         ) {
             self.id = id
             self.name = name
@@ -27,6 +30,7 @@ package struct SwarmView: Sendable, Equatable, Codable {
             self.routes = routes
             self.isPaused = isPaused
             self.metrics = metrics
+            self.provenTasks = provenTasks
         }
     }
 

@@ -34,10 +34,10 @@ extension ImageUpdateState {
     }
 
     /// The releases that wait for their start, oldest first.
-    package var queuedReleases: [Release] { (releases ?? []).filter { $0.phase == .queued } }
+    package var queuedReleases: [TokenRelease] { (releases ?? []).filter { $0.phase == .queued } }
 
     /// Returns the release that an earlier request with the same ID and image has started.
-    package func release(for request: ReleaseRequest, by token: DeployToken, of unit: String?) -> Release? {
+    package func release(for request: ReleaseRequest, by token: DeployToken, of unit: String?) -> TokenRelease? {
         releases?.last {
             $0.token == token.name && $0.id == request.id && $0.asked == request.image && $0.unit == unit ?? $0.unit
         }
@@ -65,7 +65,7 @@ extension ImageUpdateState {
         for waiting in queuedReleases where waiting.unit == unit {
             decline(waiting.number, because: "a later release took its place: \(request.image)", now: now)
         }
-        let release = Release(
+        let release = TokenRelease(
             number: (releases?.last?.number ?? 0) + 1,
             id: request.id,
             token: token.name,
@@ -81,7 +81,7 @@ extension ImageUpdateState {
     }
 
     /// Starts a release's update, unless a later release has replaced it or another update has started.
-    package mutating func begin(_ run: UpdateRun, for release: Release) {
+    package mutating func begin(_ run: UpdateRun, for release: TokenRelease) {
         guard active.isEmpty,
             let index = releases?.firstIndex(where: { $0.number == release.number && $0.phase == .queued })
         else { return }
@@ -123,7 +123,7 @@ extension ImageUpdateState {
     }
 
     /// Records a release's result. The first result stands, even if an operator rolls the image back later.
-    package mutating func settle(_ number: Int?, as phase: Release.Phase, _ outcome: String, now: Date) {
+    package mutating func settle(_ number: Int?, as phase: TokenRelease.Phase, _ outcome: String, now: Date) {
         guard let index = releases?.firstIndex(where: { $0.number == number && !$0.isOver }) else { return }
         releases?[index].phase = phase
         releases?[index].outcome = String(outcome.prefix(600))
@@ -134,9 +134,10 @@ extension ImageUpdateState {
 
 extension ImageUpdateState.Offer {
     /// Creates the update for a release, from the image that the services run now.
-    package init(_ release: Release, for unit: UpdateUnit, old: ImageFacts?) {
+    package init(_ release: TokenRelease, for unit: UpdateUnit, old: ImageFacts?) {
         self.init(from: unit.image, image: release.image, since: release.since, old: old, new: release.facts)
         isAsked = true
+        askedBy = release.who
         isTold = true
         wasTried = release.wasTried ?? false
         self.release = release.number

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 package import FoundationEssentials
 
@@ -33,8 +34,18 @@ extension ImageUpdateState {
             tell("\(unit) cannot be updated: \(reason)", next: "trivet update \(unit)", at: now)
         }
         offers[unit]?.isAsked = false
+        offers[unit]?.askedBy = nil
         offers[unit]?.problem = reason
         offers[unit]?.problemAt = now
+    }
+
+    /// Gives up an update for which no release could begin.
+    package mutating func cancel(_ unit: String, because cause: String, now: Date) {
+        guard let run = runs.removeValue(forKey: unit) else { return }
+        guard run.offer.release == nil else {
+            return settle(run.offer.release, as: .failed, "nothing was changed, because \(cause)", now: now)
+        }
+        postpone(unit, because: cause, now: now)
     }
 
     /// Returns the error count from before the last update if that update failed recently, because a new count would
@@ -52,6 +63,7 @@ extension ImageUpdateState {
         guard active.isEmpty, refusal(of: run.offer.image, in: run.stack) == nil else { return }
         runs[unit] = run
         offers[unit]?.isAsked = false
+        offers[unit]?.askedBy = nil
     }
 
     /// Whether the operator has already pushed a newer image than the one being verified.
@@ -62,9 +74,8 @@ extension ImageUpdateState {
 
     /// Applies the operator's request to update now, skip an image or roll back.
     ///
-    /// - Parameter tasks: the IDs of the services' current tasks.
     /// - Returns: false if the request names an image that is no longer the current one.
-    package mutating func obey(_ request: ImageUpdateRequest, for unit: UpdateUnit, tasks: [String]) -> Bool {
+    package mutating func obey(_ request: ImageUpdateRequest, for unit: UpdateUnit) -> Bool {
         let offer = request.verb == .back ? runs[unit.name]?.offer : offer(for: unit)
         guard offer?.image == request.image else { return false }
         switch request.verb {
@@ -72,51 +83,83 @@ extension ImageUpdateState {
             let refusal = refusal(of: request.image, in: unit.settings.stack)
             refusals.removeAll { $0 == refusal }
             offers[unit.name]?.isAsked = true
+            offers[unit.name]?.askedBy = request.who
             offers[unit.name]?.problem = nil
         case .skip:
             refuse(request.image, in: unit.settings.stack, because: "\(request.who) skipped it")
             let skipped = refusal(of: request.image, in: unit.settings.stack)
             if let index = refusals.firstIndex(where: { $0 == skipped }) { refusals[index].isSkipped = true }
-        case .back: fail(unit.name, because: "\(request.who) rolled it back", isSure: true, known: tasks, at: nil)
+        case .back:
+            if active[unit.name] == nil { runs[unit.name]?.release = nil }
+            runs[unit.name]?.who = request.who
+            fail(unit.name, because: "\(request.who) rolled it back", isSure: true, at: nil)
         }
         return true
     }
 
-    /// Records the result of verifying an update, unless the update has changed since, for example through a manual
-    /// rollback.
-    package mutating func record(
-        _ verdict: UpdateTrial.Verdict,
-        on run: UpdateRun,
-        of unit: String,
-        tasks: [String],
-        now: Date
-    ) {
-        guard runs[unit] == run else { return }
-        switch verdict {
-        case .passed(let errors, let hasHealthCheck): end(unit, errors: errors, isChecked: hasHealthCheck, now: now)
-        case .rollBack(let reason, let isSure): fail(unit, because: reason, isSure: isSure, known: tasks, at: now)
-        case .stranded(let reason): end(unit, stranded: reason, now: now)
-        case .troubled(let reason): end(unit, stranded: reason, responds: true, now: now)
-        case .overtaken:
-            runs[unit] = nil
-            expireReleases(now: now)
+    /// What an update needs of its stack's releases.
+    package enum ReleaseNeed: Sendable, Equatable {
+        case begin
+        /// The operator has rolled the update back during its check.
+        case abort(reason: String)
+    }
+
+    /// Lets an update follow the release that carries it out.
+    package mutating func follow(_ unit: String, in history: ReleaseHistory, now: Date) -> ReleaseNeed? {
+        guard let run = active[unit] else { return nil }
+        guard let release = history[run.release] else {
+            guard let latest = history.latest, latest.isUnderWay else { return .begin }
+            if latest.image?.unit == unit { runs[unit]?.attach(latest) }
+            return nil
         }
+        if let fault = release.fault, run.phase == .updating {
+            fail(unit, because: fault.reason.bytes(before: "\n"), isSure: fault.isSure, at: now)
+        }
+        // The operator's rollback has arrived after the new image had passed, or before it has failed.
+        let isUnwanted: Bool = run.phase == .goingBack && !release.isRollback && release.fault == nil
+        guard let result = release.result else { return isUnwanted ? .abort(reason: run.failure ?? "") : nil }
+        if result == .superseded, history.latest?.restores != nil {
+            abandon(unit, now: now)
+        } else if isUnwanted || result == .superseded {
+            runs[unit]?.release = nil
+        } else {
+            end(unit, by: release, now: now)
+        }
+        return nil
+    }
+
+    /// Forgets an update whose services the operator has changed.
+    package mutating func abandon(_ unit: String, now: Date) {
+        runs[unit] = nil
+        expireReleases(now: now)
+    }
+
+    private mutating func end(_ unit: String, by release: Release, now: Date) {
+        var problem: String? = release.relapse
+        if release.isRollback || release.result == .failed, let fault = release.fault {
+            problem = fault.reason + (release.result == .rolledBack ? "; the newer image is running again" : "")
+        }
+        let isChecked: Bool = runs[unit]?.hasHealthCheck ?? true
+        let responds: Bool = release.responds == true
+        let stranded: String? = problem?.bytes(before: "\n")
+        end(unit, errors: release.errors, isChecked: isChecked, stranded: stranded, responds: responds, now: now)
     }
 
     /// Starts the rollback.
     ///
     /// - Parameter isSure: whether the image itself has failed. Otherwise it is tried once more.
-    package mutating func fail(_ unit: String, because reason: String, isSure: Bool, known: [String], at now: Date?) {
+    package mutating func fail(_ unit: String, because reason: String, isSure: Bool, at now: Date?) {
         guard var run = runs[unit] else { return }
         if isSure || run.offer.wasTried { refuse(run.offer.image, in: run.stack, because: reason, failed: now) }
         run.phase = .goingBack
         run.failure = String(reason.prefix(Self.reasonLimit))
-        run.known = known
+
         run.outcome = nil
         run.isStranded = false
         run.responds = nil
         run.offer.wasTried = true
         run.offer.isAsked = false
+        run.offer.askedBy = nil
         runs[unit] = run
         if offers[unit] == nil || offers[unit]?.image == run.offer.image { offers[unit] = run.offer }
     }

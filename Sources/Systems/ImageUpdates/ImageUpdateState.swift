@@ -14,6 +14,8 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         package var new: ImageFacts?
         /// Whether the operator has requested this update with `trivet update apply`.
         package var isAsked = false
+        /// The operator or token that has asked for the image.
+        package var askedBy: String?
         package var isTold = false
         /// Whether the update has already failed once, possibly because of an unrelated problem.
         package var wasTried = false
@@ -22,7 +24,7 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         package var problemAt: Date?
         /// Whether this image took the place of another one that was still waiting.
         var isReplacement: Bool?
-        /// The number of the ``Release`` that has asked for this image.
+        /// The number of the ``TokenRelease`` that has asked for this image.
         package var release: Int?
 
         package var link: String? { new?.link(from: old) }
@@ -75,7 +77,7 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
     package var moved: [String: Date] = [:]
     package var tokens: [DeployToken]?
     /// The unfinished and the latest releases, oldest first.
-    package var releases: [Release]?
+    package var releases: [TokenRelease]?
 
     package init() {}
 

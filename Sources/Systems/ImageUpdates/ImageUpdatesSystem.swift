@@ -10,6 +10,8 @@ package enum ImageUpdatesSystem: System {
     package static let directory = "/etc/trivet/updates"
     package static let logins = "\(directory)/logins"
     package static let token = "\(directory)/token"
+    /// The key that encrypts the stored services of earlier releases.
+    package static let releaseKey = "\(directory)/release-key"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard !design.stacks.isEmpty else { return [] }
@@ -19,7 +21,11 @@ package enum ImageUpdatesSystem: System {
                 SealedText(StatusCoding.encoder().text($0) + "\n")
             )
         }
-        var secrets = [File(logins, design.logins ?? "{}", mode: "0600")]
+        let key = Secret(Digest.sha256("\(design.certificates.console.reveal())/releases"))
+        var secrets = [
+            File(logins, design.logins ?? "{}", mode: "0600"),
+            File(releaseKey, SealedText(secret: "key of the releases", key), mode: "0600"),
+        ]
         if design.estate.hasUpdates {
             let text = SealedText(secret: "token of the update hook", Secret(token(in: design)))
             secrets.append(File(token, text, mode: "0600"))

@@ -1,37 +1,10 @@
-package import EngineTypes
+import EngineTypes
 import Estate
 package import FoundationEssentials
 
-/// One image update of an ``UpdateUnit``. The next step depends only on this value and Swarm's state, so any leader can
-/// continue it.
+/// One image update of an ``UpdateUnit``. It chooses the image, and a ``Release`` rolls that out and checks it.
 package struct UpdateRun: Sendable, Equatable, Codable {
-    /// The components of the deadline for tasks to start, in seconds.
-    private enum Timeouts {
-        static let base = 300.0
-        static let perJob = 1800.0
-        static let perTask = 15.0
-    }
-
-    /// After this many tasks have failed or ended, a service counts as broken.
-    private static let endedTasksLimit = 3
-    /// Fewer server errors than this never count against an update.
-    private static let minimumErrors = 3
-    /// Scales the total number of server errors allowed after an update. The count from the ten minutes before the
-    /// update is multiplied by the monitoring time divided by this value, and at least by one.
-    private static let errorAllowanceSeconds = 120.0
-
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
-
-    package enum Step: Sendable, Equatable {
-        case write(service: String)
-        case wait(String)
-        /// All tasks run the target image.
-        case serving
-        /// The update failed for the given reason. `isSure` is true if the image itself ran and failed.
-        case failed(String, isSure: Bool)
-        /// The update was superseded, because the operator deployed another image or removed a service.
-        case overtaken
-    }
 
     package var stack: String
     package var services: [String]
@@ -45,19 +18,13 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     /// The seconds for which the new image is monitored before the update counts as successful.
     package var trial: Int
     package var isOwn: Bool
-    package var mark: RestorePoint?
     package var addedVolumes: AddedVolumes?
-    /// The IDs of the tasks that existed when this phase began.
-    package var known: [String] = []
-    /// The number of server errors on the routes in the ten minutes before the update.
-    package var errorsBefore = 0
-    /// The routes whose front page responded without a server error before the update. Older agents probe only these.
-    package var probed: [String] = []
-    /// The pages that did not fail before the update, or nil if an older agent began it.
-    var pages: [PageCheck]?
-    /// The routes whose ports accepted no connection before the update. The trial does not wait for them.
-    package var closedBefore: [String]?
+    var hasHealthCheck: Bool?
     package var phase = Phase.updating
+    /// The number of the release that carries out this phase, or nil if none has begun yet.
+    package var release: Int?
+    /// The operator or token that has asked for this phase, or nil for an automatic update.
+    package var who: String?
     /// The reason for the rollback.
     package var failure: String?
     package var outcome: String?
@@ -65,6 +32,20 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var isStranded = false
     /// Whether the application responded although the rollback failed. Its data must then not be rolled back lightly.
     package var responds: Bool?
+
+    /// Whether the following properties are still empty. They describe the stack before the update, because a release
+    /// that takes the update up again could no longer measure that.
+    package var isUnmeasured: Bool?
+    package var mark: RestorePoint?
+    /// The IDs of the tasks that existed when this phase began.
+    package var known: [String] = []
+    /// The number of server errors on the routes in the ten minutes before the update.
+    package var errorsBefore = 0
+    /// The routes whose front page responded. They count only if ``pages`` is nil.
+    var probed: [String] = []
+    var pages: [PageCheck]?
+    /// The routes whose ports accepted no connection before the update.
+    var closedBefore: [String]?
 
     package init(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer, image: String, before: String, now: Date) {
         stack = unit.settings.stack
@@ -76,120 +57,41 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         began = now
         trial = unit.settings.rule.trial
         isOwn = unit.isOwn
+        hasHealthCheck = unit.services.contains { $0.hasHealthCommand }
+        who = offer.askedBy
+        isUnmeasured = true
     }
 
-    /// The pages to request while the update is monitored.
-    package var checks: [PageCheck] { pages ?? probed.map { PageCheck.frontPage(of: $0) } }
-
-    package mutating func setBaseline(_ checks: [PageCheck]) {
-        let addresses = checks.map(\.address)
-        pages = checks
-        probed = routes.filter { addresses.contains(PageCheck.frontPage(of: $0).address) }
+    /// Returns the release that carries out the current phase. It has a baseline only if the update has been measured.
+    package func makeRelease(of unit: String, now: Date) -> Release {
+        let isRollback: Bool = phase == .goingBack
+        let kind: ReleaseOrigin.Kind = isRollback ? .rollback : offer.release == nil ? .update : .token
+        var release = Release(of: stack, by: ReleaseOrigin(kind, who: who ?? "agent"), at: now)
+        release.image = ImageChange(
+            unit: unit,
+            services: services,
+            from: isRollback ? image : before,
+            to: isRollback ? before : image,
+            addedVolumes: addedVolumes,
+            run: "update-\(Int(began.timeIntervalSince1970))",
+            isRollback: isRollback
+        )
+        release.trial = trial
+        release.baseline.pages = pages ?? probed.map { PageCheck.frontPage(of: $0) }
+        guard !isRollback else { return release }
+        release.baseline.closed = closedBefore ?? []
+        release.baseline.errors = errorsBefore
+        release.known = known
+        release.restorePoint = mark
+        return release
     }
 
-    /// The label that distinguishes a job's run in this update from its other runs.
-    package var label: String { "update-\(Int(began.timeIntervalSince1970))" }
-
-    package func next(services all: [Docker.Service], tasks: [Docker.Task]) -> Step {
-        let own = services.compactMap { name in all.first { $0.spec.name == name } }
-        let expected = [offer.from, offer.image].map(ImageReference.init)
-        guard own.count == services.count, own.contains(where: { !$0.isJob && expected.contains($0.origin) }) else {
-            return .overtaken
-        }
-        return phase == .updating ? forward(own, tasks) : backward(own.filter { !$0.isJob }, tasks)
+    /// Records the release that has begun, and keeps its measurements.
+    package mutating func attach(_ begun: Release) {
+        release = begun.number
+        guard isUnmeasured == true, phase == .updating else { return }
+        isUnmeasured = nil
+        (mark, known) = (begun.restorePoint, begun.known)
+        (pages, closedBefore, errorsBefore) = (begun.baseline.pages, begun.baseline.closed, begun.baseline.errors)
     }
-
-    private func forward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
-        for service in services {
-            let name = service.spec.name
-            let new = tasks.filter { task in
-                task.service == service.id && task.image == image && !known.contains(task.id)
-            }
-            if let failed = Self.failedStep(of: service, newTasks: new) { return failed }
-            let hasNewImage = service.origin == ImageReference(offer.image)
-            let isUnstartedJob = service.isJob && new.isEmpty && service.spec.labels?[Labels.run] != label
-            guard hasNewImage, !isUnstartedJob else {
-                guard !new.isEmpty else { return .write(service: name) }
-                return service.isRolledBack ? .failed("\(name) was rolled back", isSure: true) : .overtaken
-            }
-            if !Self.isDone(service, service.isJob ? new : tasks) { return .wait("\(name) is starting") }
-        }
-        return .serving
-    }
-
-    private static func failedStep(of service: Docker.Service, newTasks: [Docker.Task]) -> Step? {
-        let name = service.spec.name
-        // A job may be retried, so only its latest attempts count.
-        let decisive = service.isJob ? newTasks.newest : newTasks
-        if let task = decisive.first(where: { [.failed, .rejected].contains($0.status?.state) }) {
-            let reason = task.cause == .unhealthy ? "its health check failed" : task.terminalFailure
-            let hasRun = task.status?.state == .failed && !task.isFalseStart
-            return .failed("\(name): \(reason ?? "it failed")", isSure: hasRun)
-        }
-        guard !service.mayEnd, newTasks.count(where: \.isComplete) >= endedTasksLimit else { return nil }
-        return .failed("\(name) keeps exiting", isSure: true)
-    }
-
-    /// Rolls back all services without waiting in between. Jobs do not run again, because they could change data.
-    private func backward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
-        if let service = services.last(where: { $0.origin == ImageReference(offer.image) || $0.isRolledBack }) {
-            return .write(service: service.spec.name)
-        }
-        let failed = tasks.filter { task in
-            task.status?.state == .failed && task.image != image && !known.contains(task.id)
-        }
-        if failed.count >= Self.endedTasksLimit {
-            return .failed(failed[0].terminalFailure ?? "it fails", isSure: true)
-        }
-        return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) is rolling back") } ?? .serving
-    }
-
-    static func isDone(_ service: Docker.Service, _ tasks: [Docker.Task]) -> Bool {
-        let own = tasks.filter { $0.service == service.id }
-        let done = own.count { task in
-            let hasFinished = task.isComplete && service.mayEnd
-            let isServing = task.isServing && !service.isJob
-            return task.image == service.image && (hasFinished || isServing)
-        }
-        let servesOtherImage = own.contains { task in task.isServing && task.image != service.image }
-        return done >= (service.tasks?.desired ?? 1) && !servesOtherImage
-    }
-
-    /// Whether a job of this update is running, or a host is pulling the image for a new task.
-    func isWorking(services: [Docker.Service], tasks: [Docker.Task]) -> Bool {
-        let jobs = phase == .updating ? services.filter(\.isJob).map(\.id) : []
-        return tasks.filter { !known.contains($0.id) && $0.desiredState != .shutdown }.contains { task in
-            task.status?.state == .preparing || (task.status?.state == .running && jobs.contains(task.service ?? ""))
-        }
-    }
-
-    /// Seconds after which tasks that still do not run count as failed.
-    package func deadline(_ all: [Docker.Service]) -> Double {
-        all.filter { services.contains($0.spec.name) }.map(Self.secondsToStart).reduce(Timeouts.base, +)
-    }
-
-    private static func secondsToStart(_ service: Docker.Service) -> Double {
-        guard !service.isJob else { return Timeouts.perJob }
-        let startPeriod = Double(service.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
-        let updateDelay = Double(service.spec.update?.delay ?? 0)
-        let nanosecondsPerSecond = 1e9
-        let perTask = (startPeriod + updateDelay) / nanosecondsPerSecond + Timeouts.perTask
-        return Double(service.tasks?.desired ?? 1) * perTask
-    }
-
-    /// Whether the number of server errors since the update exceeds the allowance based on the earlier error count.
-    package func isWorse(errors: Int) -> Bool {
-        let allowed = Double(errorsBefore) * max(1, Double(trial) / Self.errorAllowanceSeconds)
-        return errors >= Self.minimumErrors && Double(errors) > allowed
-    }
-}
-
-extension Docker.Service {
-    /// Whether the service's definition has a health check. Its image may have one even if this is false.
-    package var hasHealthCommand: Bool {
-        let kind: String? = spec.taskTemplate?.containerSpec?.health?.test?.first
-        return kind != nil && kind != "NONE"
-    }
-
-    fileprivate var isRolledBack: Bool { updateStatus?.state?.isRollback ?? false }
 }

@@ -80,7 +80,7 @@ package struct UpdateUnit: Sendable {
 
     /// Whether all services, apart from jobs, have their tasks running on the unit's image.
     package func isServing(_ tasks: [Docker.Task]) -> Bool {
-        services.allSatisfy { $0.isJob || $0.origin.digest == lead.origin.digest && UpdateRun.isDone($0, tasks) }
+        services.allSatisfy { $0.isJob || $0.origin.digest == lead.origin.digest && $0.runsItsImage(in: tasks) }
     }
 
     package var stopsFirst: Bool { services.contains { !$0.isJob && $0.spec.update?.order != "start-first" } }
@@ -88,21 +88,4 @@ package struct UpdateUnit: Sendable {
     package var written: [Docker.Service.Mount] { services.flatMap(\.written) }
 
     package var routes: [String] { services.flatMap(\.routeHosts) }
-
-    /// The pages by which an update is judged: up to three front pages, and the watches of the whole stack.
-    package var pages: [PageCheck] {
-        let frontPages: [PageCheck] = routes.prefix(3).map { PageCheck.frontPage(of: $0) }
-        return frontPages + (settings.watches ?? [])
-    }
-}
-
-extension Docker.Service {
-    package var routeHosts: [String] { RouteLabel.parse(spec.labels?[Labels.routes] ?? "").map(\.host) }
-
-    package var isJob: Bool { spec.labels?[Labels.run] != nil }
-
-    package var origin: ImageReference { ImageReference(ImageReference.origin(of: image)) }
-
-    /// The mounts on which the service can store persistent data.
-    package var written: [Mount] { mounts.filter { $0.isReadOnly != true && $0.kind != "tmpfs" } }
 }

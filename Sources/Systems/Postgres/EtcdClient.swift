@@ -32,8 +32,13 @@ package struct EtcdClient: Sendable {
     }
 
     /// Whether this member is part of a quorum.
-    package func isHealthy(within seconds: Double = 3) async -> Bool {
-        (try? await api.check("/health", within: seconds))?.containsBytes(#""health":"true""#) ?? false
+    package func isHealthy(within seconds: Double = 3) async -> Bool { await health(within: seconds) ?? false }
+
+    /// Returns whether the member is part of a quorum, or nil if it does not respond in time.
+    package func health(within seconds: Double) async -> Bool? {
+        do { return try await api.check("/health", within: seconds).containsBytes(#""health":"true""#) } catch {
+            return (error as? Failure)?.kind == .timeout ? nil : false
+        }
     }
 
     package func identity() async throws -> Identity {

@@ -21,7 +21,12 @@ struct MemberAPI: Sendable {
         let arguments: [String] = options + login + ["--write-out", "\n%{http_code}"] + request
         let result = try await run(Command("curl", arguments, input: body, timeout: seconds + 5))
         guard result.succeeded, let status = result.lines.last.flatMap({ Int($0) }) else {
-            throw Failure(.timeout, "\(engine) does not respond", words: Failure.tail(result.errors, lines: 1))
+            let curlTimedOut: Bool = result.status == 28
+            throw Failure(
+                curlTimedOut ? .timeout : .unreachable,
+                "\(engine) does not respond",
+                words: Failure.tail(result.errors, lines: 1)
+            )
         }
         return (status, result.lines.dropLast().joined(separator: "\n"))
     }

@@ -11,6 +11,8 @@ package struct HostPostgres: Sendable, Equatable, Codable {
     /// The hosts that may become the primary. A host reports them only while its own server is not ready.
     package var candidates: [String]?
     package var figures: PostgresFigures?
+    /// Whether Patroni or etcd has not responded in time, so that the other fields may understate the member.
+    package var isSlow: Bool?
 
     package init(members: [String]) { self.members = members }
 }
@@ -49,7 +51,10 @@ package struct PostgresStatus: Sendable, Equatable, Codable {
         /// The host's report, or nil if its agent has sent none.
         package var report: HostPostgres?
 
-        package var words: String { report.map { $0.server?.words ?? "stopped" } ?? "no response" }
+        package var words: String {
+            guard let report else { return "no response" }
+            return report.server?.words ?? (report.isSlow == true ? "unknown" : "stopped")
+        }
     }
 
     package var members: [Member]
@@ -90,8 +95,17 @@ package struct PostgresStatus: Sendable, Equatable, Codable {
 
     package var hasQuorum: Bool { members.contains { $0.report?.hasQuorum == true } }
 
+    /// Whether only timeouts keep PostgreSQL from counting as writable.
+    package var isUnknown: Bool { !isWritable && !slowHosts.isEmpty }
+
+    private var slowHosts: [String] { members.filter { $0.report?.isSlow == true }.map(\.host) }
+
     private var outage: String? {
         guard !isWritable else { return nil }
+        guard !isUnknown else {
+            let hosts: String = slowHosts.joined(separator: ", ")
+            return "it is unknown whether PostgreSQL accepts writes, because \(hosts) did not respond in time"
+        }
         return "PostgreSQL accepts no writes, and waits for \(awaited)"
     }
 
@@ -111,6 +125,9 @@ package struct PostgresStatus: Sendable, Equatable, Codable {
     private func problems(of member: Member) -> [String] {
         guard let report = member.report else { return [] }
         var found: [String] = []
+        guard report.isSlow != true else {
+            return isUnknown ? [] : ["the state of PostgreSQL on \(member.host) is unknown: it did not respond in time"]
+        }
         if report.server == nil {
             found.append("Patroni on \(member.host) does not respond")
         } else if primary != nil, member.host != primary, !standbys.contains(member.host) {

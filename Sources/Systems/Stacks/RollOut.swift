@@ -30,6 +30,8 @@ package struct RollOut: Sendable {
 
     /// The number of failed tasks at which a service's roll-out counts as failed.
     private static let failedTaskLimit = 2
+    /// The number of containers that Docker may fail to start without their counting as failed tasks.
+    private static let falseStartLimit = 2
 
     package func follows(_ service: Docker.Service) -> Bool {
         switch subject {
@@ -41,6 +43,8 @@ package struct RollOut: Sendable {
 
     package let subject: Subject
     private var services: [String]?
+    /// Whether the roll-out lasts until Swarm has stopped monitoring the new tasks.
+    private var awaitsMonitor = true
 
     /// Follows the deployment of a stack.
     ///
@@ -48,6 +52,12 @@ package struct RollOut: Sendable {
     package init(stack: String, services: [String]? = nil) {
         self.services = services
         subject = .stack(stack)
+    }
+
+    /// Follows the services that a release has changed. The release checks their pages while Swarm monitors them.
+    init(release stack: String) {
+        subject = .stack(stack)
+        awaitsMonitor = false
     }
 
     package init(_ change: ServiceChange, of service: String) {
@@ -58,7 +68,7 @@ package struct RollOut: Sendable {
     ///
     /// - Parameter earlier: the IDs of the tasks that existed before the roll-out. Their failures are ignored.
     package func judge(_ swarm: SwarmListing, earlier: Set<String>) -> Judgement {
-        guard !swarm.services.isEmpty else { return .waiting("Swarm to respond") }
+        guard !swarm.services.isEmpty || !awaitsMonitor else { return .waiting("Swarm to respond") }
         var missing: [String] = []
         for service in swarm.services {
             switch judge(service, swarm.tasks(of: service), earlier: earlier) {
@@ -188,7 +198,7 @@ package struct RollOut: Sendable {
         if state == .updating {
             let new = isOfStack ? running.count { !earlier.contains($0.id) } : count
             // Swarm completes an update only after the new tasks have run for a while.
-            if new >= wanted { return .waiting("\(name) to stay up") }
+            if new >= wanted { return awaitsMonitor ? .waiting("\(name) to stay up") : .done }
             return .waiting("\(name) \(new) of \(wanted)\(Self.complaint(tasks))")
         }
         if count >= wanted {
@@ -197,7 +207,8 @@ package struct RollOut: Sendable {
             guard wanted == 0, case .service = subject, isEnding else { return .done }
             return .waiting("\(name) to stop")
         }
-        if failed.count >= Self.failedTaskLimit {
+        let falseStarts: Int = min(Self.falseStartLimit, failed.count(where: \.isFalseStart))
+        if failed.count - falseStarts >= Self.failedTaskLimit {
             return .failed(StartFailure(service: name, reason: words ?? "its tasks fail", task: failed.first?.id))
         }
         return .waiting("\(name) \(count) of \(wanted)\(Self.complaint(tasks))")

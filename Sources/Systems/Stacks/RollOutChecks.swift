@@ -1,16 +1,10 @@
 import EngineTypes
-package import Planning
+import Planning
 
 /// Completes Swarm's view of a roll-out with the agents' reports about the health checks of its new tasks.
 package struct RollOutChecks: Sendable {
-    package enum Step: Sendable, Equatable {
-        case judged(RollOut.Judgement)
-        /// Run this command on a manager. It rolls back a service that failed after Swarm had completed its update.
-        case rollBack(Command)
-    }
-
     private let rollOut: RollOut
-    private let earlier: Set<String>
+
     private var starts = SlowStarts()
     private var attempts: [FailingCheck] = []
     /// The last stopped container of each service.
@@ -19,35 +13,36 @@ package struct RollOutChecks: Sendable {
     private var excused: Set<String> = []
     /// The services that were starting at the same time as each stopped one.
     private var neighbours: [String: [String]] = [:]
-    private var rolledBack: Set<String> = []
 
-    package init(_ rollOut: RollOut, earlier: Set<String>) {
-        self.rollOut = rollOut
-        self.earlier = earlier
-    }
+    package init(_ rollOut: RollOut) { self.rollOut = rollOut }
 
     /// Whether a new container is still in its first attempt to start.
     package var isStarting: Bool { !attempts.isEmpty }
 
     /// Decides how the roll-out stands, given the reports from the hosts of its new tasks.
-    package mutating func next(_ swarm: SwarmListing, checks: [FailingCheck]) -> Step {
-        take(checks, swarm)
+    ///
+    /// - Parameter earlier: the IDs of the tasks that existed before the roll-out.
+    package mutating func next(_ swarm: SwarmListing, earlier: Set<String>, checks: [FailingCheck]) -> RollOut.Judgement
+    {
+        take(checks, swarm, earlier: earlier)
         let judgement = rollOut.judge(swarm, earlier: earlier.union(excused))
-        if case .failed = judgement { return .judged(judgement) }
+        if case .failed = judgement { return judgement }
         for service in swarm.services where service.updateStatus?.state != .updating {
             let name = service.spec.name
             guard let check = stopped[name], check.hasPassed else { continue }
-            if canRollBack(service), rolledBack.insert(name).inserted {
-                return .rollBack(Command("docker", ["service", "rollback", "--quiet", "--detach", name]))
-            }
             let reason = "its health check passed at first, and then failed"
-            return .judged(.failed(.init(service: rollOut.short(name), reason: reason, task: check.task)))
+            return .failed(.init(service: rollOut.short(name), reason: reason, task: check.task))
         }
         let notes: [String] = attempts.filter(\.isOverdue).map { note($0) }
         let suffix: String = notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
-        if case .waiting(let what) = judgement { return .judged(.waiting(what + suffix)) }
-        guard let failing = attempts.first(where: \.hasPassed) else { return .judged(judgement) }
-        return .judged(.waiting("\(rollOut.short(failing.service)) to pass its health check again\(suffix)"))
+        if case .waiting(let what) = judgement { return .waiting(what + suffix) }
+        guard let failing = attempts.first(where: \.hasPassed) else { return judgement }
+        return .waiting("\(rollOut.short(failing.service)) to pass its health check again\(suffix)")
+    }
+
+    /// The last result of the health check of a service whose container an agent has stopped.
+    func lastResult(of service: String) -> String? {
+        stopped.values.first { rollOut.short($0.service) == service }?.result
     }
 
     /// Explains why an agent has stopped a task of this service. Swarm itself reports only an exit code.
@@ -63,7 +58,7 @@ package struct RollOutChecks: Sendable {
         ]
     }
 
-    private mutating func take(_ checks: [FailingCheck], _ swarm: SwarmListing) {
+    private mutating func take(_ checks: [FailingCheck], _ swarm: SwarmListing, earlier: Set<String>) {
         let names = Set(swarm.services.map(\.spec.name))
         let new = Set(swarm.tasks.map(\.id)).subtracting(earlier)
         let own: [FailingCheck] = checks.filter { names.contains($0.service) && new.contains($0.task) }
@@ -82,12 +77,6 @@ package struct RollOutChecks: Sendable {
         for task in swarm.tasks where task.state == .failed && !unresolved.subtracting([task.service]).isEmpty {
             excused.insert(task.id)
         }
-    }
-
-    private func canRollBack(_ service: Docker.Service) -> Bool {
-        guard case .stack = rollOut.subject else { return false }
-        return service.updateStatus?.state == .completed && service.previousSpec != nil
-            && service.spec.update?.failureAction == "rollback"
     }
 
     private func note(_ check: FailingCheck) -> String {

@@ -15,6 +15,7 @@ package struct SwarmListing: Sendable {
         package var error: String
         /// Whether the task has completed successfully and will not be replaced.
         package var hasFinished: Bool
+        package var isFalseStart = false
 
         package var host: String { node?.name ?? "" }
         package var isServing: Bool { desired == .running && state == .running }
@@ -56,7 +57,8 @@ package struct SwarmListing: Sendable {
                 desired: task.desiredState,
                 state: task.status?.state,
                 error: task.explainedError ?? "",
-                hasFinished: finished.contains(task.id)
+                hasFinished: finished.contains(task.id),
+                isFalseStart: task.isFalseStart
             )
         }
     }

@@ -196,6 +196,9 @@ final class FakeEstate: HostAccess {
                 var status = HostStatus(name: host, address: "", answered: true)
                 status.swarm = .init(role: .manager, leader: host == hosts.first { !state.down.contains($0) })
                 return try text(status)
+            case "/v1/stacks/releases": return try text(ReleaseTerms(number: 1))
+            case "/v1/stacks/releases/deployed": return ""
+            case "/v1/stacks/releases/latest": return "[]"
             case "/v1/updates": return try text(state.updates)
             case "/v1/updates/orders":
                 state.updates[0].last?.isUndone = true

@@ -133,7 +133,11 @@ enum SwapScenario: CaseIterable, Sendable {
         case .undo: return try await StackRestoreUndo(context, stack: "forum").plan()
         case .rollback:
             guard let last = state.updates[0].last, let point = last.mark else { throw Self.unfit }
-            return try await DataRollback(context: context, unit: state.updates[0], last: last, point: point).plan()
+            return try await DataRollback(
+                context: context,
+                version: .image(before: last, of: state.updates[0]),
+                point: point
+            ).plan()
         case .move, .moveBack: return try await makeMovePlan(on: estate, context)
         case .load, .directLoad, .postgresLoad: return try await makeLoadPlan(context)
         }

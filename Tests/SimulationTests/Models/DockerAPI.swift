@@ -1,6 +1,7 @@
 import AsyncHTTPClient
 import EngineTypes
 import Estate
+import Foundation
 import NIOCore
 import NIOHTTP1
 
@@ -34,12 +35,16 @@ struct DockerAPI {
         switch (path[0], path.dropFirst().first) {
         case ("nodes", nil): return swarm.nodes.jsonList(json)
         case ("nodes", let id?): return swarm.nodes.first { $0.host.name == id }.map(json)
-        case ("services", nil): return swarm.services.jsonList(json)
+        case ("services", nil):
+            return swarm.services.filter { !query.contains("shop") || $0.image != nil }.jsonList(json)
         case ("services", let id?): return swarm.services.first { $0.name == id }.map(json)
         case ("tasks", nil): return tasks(matching: query).jsonList(json)
         case ("configs", nil):
-            // The record of updates is the only config that the agents create here.
-            let specs: [String] = query.contains(Labels.updates) ? swarm.configs.values.sorted() : []
+            let filter = JSONValue(parsing: String(query.removingPercentEncoding?.drop { $0 != "{" } ?? ""))["label"]
+            let wanted: String = filter.items.first?.text ?? filter.members.keys.first ?? ""
+            let specs: [String] = swarm.configs.values.sorted().filter { spec in
+                JSONValue(parsing: spec)["Labels"].members.contains { [$0, "\($0)=\($1.text ?? "")"].contains(wanted) }
+            }
             return specs.jsonList { #"{"Spec":\#($0)}"# }
         default:
             host.world.fail("The simulation has no model of Docker's \(path).")
@@ -74,7 +79,9 @@ struct DockerAPI {
         let body = String(buffer: request.body)
         let spec = JSONValue(parsing: body)
         if path == ["configs", "create"] {
-            swarm.configs[spec["Name"].text ?? ""] = body
+            let name: String = spec["Name"].text ?? ""
+            guard swarm.configs[name] == nil else { return .init(json: #"{"message":"exists"}"#, status: .conflict) }
+            swarm.configs[name] = body
         } else if path[0] == "configs" {
             swarm.configs[path[1]] = nil
         } else if let service = swarm.services.first(where: { $0.name == path[1] }),
@@ -93,6 +100,7 @@ struct DockerAPI {
     }
 
     private func update(_ service: SwarmService, to spec: JSONValue) {
+        if let shop = host.world.shop, service === shop.service { return shop.update(to: spec, through: host) }
         let replicas = Int(spec["Mode"]["Replicated"]["Replicas"].integer ?? 0)
         if replicas != service.replicas { host.world.note("\(service.name) has \(replicas) replicas") }
         if replicas > service.replicas { host.reach(.addingReplica) }
@@ -115,6 +123,7 @@ struct DockerAPI {
     }
 
     private func json(_ service: SwarmService) -> String {
+        if let shop = host.world.shop, service === shop.service { return shop.json }
         let mount = service.volume.map { #"{"Type":"volume","Source":"\#($0)"}"# } ?? ""
         let running: Int = swarm.wantedTasks(of: service).count { $0.state == .running }
         let labels = service.labels.isEmpty ? "{}" : service.labels.json
@@ -130,10 +139,12 @@ struct DockerAPI {
 
     private func json(_ task: SwarmTask) -> String {
         let error = task.state == .pending ? "no suitable node (scheduling constraints not satisfied on 3 nodes)" : ""
+        let ports = #","PortStatus":{"Ports":[{"TargetPort":80,"PublishedPort":\#(task.port),"PublishMode":"host"}]}"#
+        let image: String = task.image.map { #""Spec":{"ContainerSpec":{"Image":"\#($0)"}},"# } ?? ""
         return """
-            {"ID":"\(task.id)","ServiceID":"\(task.service.name)","NodeID":"\(task.node?.host.name ?? "")","Slot":1,
+            {\(image)"ID":"\(task.id)","ServiceID":"\(task.service.name)","NodeID":"\(task.node?.host.name ?? "")","Slot":1,
             "CreatedAt":"\(task.created)","DesiredState":"\(task.isWanted ? "running" : "shutdown")",
-            "Status":{"State":"\(task.state.rawValue)","Err":"\(error)"}}
+            "Status":{"State":"\(task.state.rawValue)","Err":"\(error)"\(task.image == nil ? "" : ports)}}
             """
     }
 

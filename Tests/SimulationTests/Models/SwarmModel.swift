@@ -16,7 +16,9 @@ final class SwarmModel {
     init(_ world: World) {
         self.world = world
         nodes = world.hosts.map(SwarmNode.init)
-        services = SwarmService.all(with: world.storage) + (world.hasMaintenance ? [SwarmService.movable()] : [])
+        services =
+            SwarmService.all(with: world.storage) + (world.hasMaintenance ? [SwarmService.movable()] : [])
+            + [world.shop?.service].compactMap { $0 }
         tasks = services.flatMap { repeatElement($0, count: $0.replicas) }
             .map { SwarmTask(of: $0, delay: .seconds(1), in: world) }
         leader = world.scheduler.pick(from: world.hosts)
@@ -91,6 +93,12 @@ final class SwarmModel {
             surplus?.isWanted = false
         }
         for host in world.hosts where serves(host) { host.docker.publish("service", "update", id: service.name) }
+    }
+
+    func add(to service: SwarmService) -> SwarmTask {
+        let task = SwarmTask(of: service, delay: .zero, in: world)
+        tasks.append(task)
+        return task
     }
 
     func wantedTasks(of service: SwarmService) -> [SwarmTask] { tasks.filter { $0.isWanted && $0.service === service } }

@@ -6,13 +6,14 @@ final class SwarmService {
     let volume: String?
     var replicas: Int
     var labels: [String: String] = [:]
+    var image: String?
     var version = 1
     var constraints: [String] { didSet { parsed = constraints.compactMap { Constraint($0) } } }
     /// Whether Swarm spreads the tasks evenly, and an update starts a new one before it stops the old one.
     private(set) var isSpread = false
     private var parsed: [Constraint]
 
-    private init(_ name: String, volume: String? = nil, replicas: Int = 1, constraints: [String]) {
+    init(_ name: String, volume: String? = nil, replicas: Int = 1, constraints: [String]) {
         self.replicas = replicas
         self.name = name
         self.volume = volume
@@ -71,6 +72,8 @@ final class SwarmTask {
     let id: String
     let service: SwarmService
     let created: String
+    let image: String?
+    let port: Int
     /// The end of the restart delay.
     let notBefore: Duration
     var node: SwarmNode?
@@ -79,7 +82,9 @@ final class SwarmTask {
 
     init(of service: SwarmService, delay: Duration, in world: World) {
         self.service = service
-        id = "\(service.name).\(world.newID())"
+        port = world.newID()
+        id = "\(service.name).\(port)"
+        image = service.image
         created = world.date.ISO8601Format()
         notBefore = world.now + delay
     }

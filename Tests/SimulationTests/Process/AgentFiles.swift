@@ -46,6 +46,13 @@ struct AgentFiles {
         )
         try write(Array(JSONEncoder().encode(postgres)), to: paths.postgresConfig)
         try write(Array(VolumeConfig(engine: world.storage).text.utf8), to: paths.volumeConfig)
+        paths.stackSettings = "\(directory)/updates"
+        paths.releaseKey = "\(directory)/updates/key"
+        if world.shop != nil {
+            try write(Array("key".utf8), to: paths.releaseKey)
+            let settings = #"{"stack":"shop","policy":"off","rule":{"tags":{},"trial":15},"units":[],"databases":[]}"#
+            try write(Array(settings.utf8), to: "\(paths.stackSettings)/shop.json")
+        }
         if let held = saved.heldVolumes { try write(held, to: paths.volumesHeld) }
         if let founders = saved.databaseFounders { try write(founders, to: paths.databaseFounders) }
         if saved.routersConfirm { try write([], to: paths.databaseConfirmed) }

@@ -14,6 +14,7 @@ import Systems
 struct SimulatedRequest {
     /// The name of a peer's agent, `agent`, `docker` or `router`.
     let server: String
+    let port: Int
     let isRead: Bool
     let path: String
     let query: String
@@ -21,10 +22,11 @@ struct SimulatedRequest {
 
     init(_ request: HTTPClientRequest) async throws {
         let parts = request.url.utf8.split(separator: UInt8(ascii: "/"), maxSplits: 2)
-        let target = parts[2].split(separator: UInt8(ascii: "?"), maxSplits: 1)
+        let target = parts.dropFirst(2).flatMap { $0.split(separator: UInt8(ascii: "?"), maxSplits: 1) }
         server = String(Substring(parts[1]).prefix { $0 != ":" })
+        port = Int(Substring(parts[1]).drop { $0 != ":" }.dropFirst()) ?? 0
         isRead = request.method == .GET
-        path = "/" + Substring(target[0])
+        path = "/" + (target.first.map { Substring($0) } ?? "")
         query = target.count > 1 ? String(Substring(target[1])) : ""
         body = try await request.body?.collect(upTo: .max) ?? ByteBuffer()
     }
@@ -42,6 +44,9 @@ extension AgentProcess: Network {
     func send(_ request: HTTPClientRequest, within timeout: Duration) async throws -> HTTPClientResponse {
         let request = try await SimulatedRequest(request)
         if request.server == files.paths.socket { return try await respondOnOwnSocket(to: request) }
+        if request.server == "127.0.0.1" || world.hosts.contains(where: { $0.address == request.server }) {
+            return try await visitShop(request)
+        }
         return try await wait { reply in
             world.scheduler.after(timeout) { reply.fail(Wire.Failure.timedOut) }
             let isLocal = request.server == files.paths.docker || request.server == files.paths.router
@@ -56,6 +61,7 @@ extension AgentProcess: Network {
     }
 
     func probe(_ address: String, port: Int, within timeout: Duration) async -> UpstreamCheck.ProbeResult {
+        if world.shop?.running(onPort: port) != nil { return reachesShop(onPort: port) ? .connection : .silence }
         let result: UpstreamCheck.ProbeResult? = try? await wait { reply in
             world.scheduler.after(timeout) { reply.succeed(.silence) }
             transmit { [self] in

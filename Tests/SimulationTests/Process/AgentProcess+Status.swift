@@ -14,6 +14,7 @@ extension AgentProcess {
         switch request.path {
         case "/v1/estate": body = try StatusCoding.encoder().encode(await estateStatus(through: core))
         case "/v1/estate/containers": body = try StatusCoding.encoder().encode(estateContainers)
+        case _ where request.path.hasSuffix("/last-lines"): body = Data(#"["syntax error"]"#.utf8)
         default:
             world.fail("The simulation has no model of the agent's \(request.path).")
             throw CancellationError()

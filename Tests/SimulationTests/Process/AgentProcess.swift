@@ -15,6 +15,7 @@ final class AgentProcess: @unchecked Sendable {
     let files: AgentFiles
     private(set) var core: AgentCore?
     private(set) var responder: RouterResponder<BasicRequestContext>?
+    private(set) var releases: ReleasesPart?
     private(set) var isAlive = true
     private let startedAt: Duration
     private var tasks: [Int: Task<Void, Never>] = [:]
@@ -63,8 +64,10 @@ final class AgentProcess: @unchecked Sendable {
                 postgresMember: self
             )
         )
-        let all = AgentParts(core).all
-        let parts = try SimulatedParts.running(among: all)
+        let assembled = AgentParts(core)
+        let all = assembled.all
+        let parts = try SimulatedParts.running(among: all).filter { world.shop != nil || !($0 is ReleasesPart) }
+        releases = assembled.releases
         let router = Router()
         router.add(middleware: PeerAllowlist(parts: all))
         core.swarmHandlers.add(to: router)
@@ -120,6 +123,7 @@ final class AgentProcess: @unchecked Sendable {
     func kill() {
         isAlive = false
         core = nil
+        releases = nil
         responder = nil
         for id in tasks.keys.sorted() { tasks[id]?.cancel() }
         thaw()

@@ -12,7 +12,7 @@ enum SimulatedParts {
 
     private static let simulated: Set<String> = [
         "VolumesPart", "FencePart", "DatabasePart", "PostgresPart", "FailoverPart", "VolumeGroupsPart",
-        "PackageUpdatesPart", "HealthChecksPart", "BalancePart",
+        "PackageUpdatesPart", "HealthChecksPart", "BalancePart", "ReleasesPart",
     ]
     /// These are created but not started, because the programs and files that they need have no model.
     private static let idle: Set<String> = [

@@ -20,7 +20,12 @@ extension Docker.Client {
     }
 
     /// Reads a Swarm object, edits its spec and writes it back. It starts over if a concurrent update came first.
-    func change(_ path: String, query: [(String, String)] = [], _ edit: (inout JSONValue) -> Void) async throws {
+    func change(
+        _ path: String,
+        query: [(String, String)] = [],
+        login: Docker.Login? = nil,
+        _ edit: (inout JSONValue) -> Void
+    ) async throws {
         let attempts = 5
         for attempt in 1...attempts {
             let object: JSONValue = try await get(path)
@@ -29,7 +34,8 @@ extension Docker.Client {
             let version = object["Version"]["Index"].integer ?? 0
             let body = Array(try JSONEncoder().encode(spec))
             do {
-                _ = try await call(.post, "\(path)/update", query: [("version", "\(version)")] + query, body: body)
+                let items: [(String, String)] = [("version", "\(version)")] + query
+                _ = try await call(.post, "\(path)/update", query: items, headers: Self.headers(login), body: body)
                 return
             } catch let failure as Docker.Failure where failure.code == .outOfSequence && attempt < attempts {
                 continue

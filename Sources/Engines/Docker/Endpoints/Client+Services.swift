@@ -3,8 +3,11 @@ extension Docker.Client {
     package func service(_ id: String) async throws -> Docker.Service { try await get("/services/\(id)") }
 
     /// Edits a service's spec. The spec before this edit becomes Swarm's rollback target.
-    package func change(service id: String, _ edit: (inout JSONValue) -> Void) async throws {
-        try await change("/services/\(id)", edit)
+    ///
+    /// - Parameter login: the registry login for the image, or nil to keep the one that the service has.
+    package func change(service id: String, login: Docker.Login? = nil, _ edit: (inout JSONValue) -> Void) async throws
+    {
+        try await change("/services/\(id)", login: login, edit)
     }
 
     /// Restarts a service's tasks without changing them, like `docker service update --force`.

@@ -1,3 +1,4 @@
+import AgentAPI
 import DataStores
 import EngineTypes
 import Estate
@@ -5,7 +6,7 @@ import Planning
 import Systems
 import Workspace
 
-/// Rolls back an image update together with the stack's data. Copies of the data are named after the restore point, so
+/// Rolls a stack or an update back together with the stack's data. Copies of the data are named after the restore point, so
 /// a rerun finds them and resumes an interrupted rollback.
 struct DataRollback: Workflow {
     /// A volume or database that remains to be rolled back.
@@ -18,56 +19,71 @@ struct DataRollback: Workflow {
         var name: String { work.replacement.name }
     }
 
-    /// Puts the previous image back. It comes last, so that the services can start as they were if the first swap of
+    /// The release or image that comes back with the data.
+    struct Version: Sendable {
+        /// The stack, or the service of an update.
+        var subject: String
+        var stack: String
+        /// The number of the release, or nil for the image before an update.
+        var release: Int?
+        /// The change for the plan and for the outcome.
+        var line: String
+        var summary: String
+        /// Throws if the version can no longer be restored as planned.
+        var check: @Sendable (SwapAccess) async throws -> Void
+        var restore: @Sendable (SwapAccess) async throws -> Void
+
+        /// The command that restores the version without the data.
+        var command: String {
+            release.map { "trivet rollback \(stack) --to \($0)" } ?? "trivet update rollback \(subject)"
+        }
+    }
+
+    /// Puts the earlier version back. It comes last, so that the services can start as they were if the first swap of
     /// data is refused.
-    private struct ImageStep: SwapStep {
+    private struct VersionStep: SwapStep {
         let rollback: DataRollback
         /// The work on the data that the operator has seen.
         let agreed: [ItemRollback]
 
-        private var name: String { rollback.unit.name }
-
         func check(via access: SwapAccess) async throws {
-            let now = try await UpdateClient(context: access.context, hosts: access.hosts).units(name).first?.last
-            let remaining: [ItemRollback] = try await rollback.remainingParts(access.store).map(\.work)
-            guard now?.mark == rollback.point, now?.to == rollback.last.to, remaining == agreed else {
-                throw SwapPlan.outdated(name, refusal: DataRollback.refusal)
+            try await rollback.version.check(access)
+            guard try await rollback.remainingParts(access.store).map(\.work) == agreed else {
+                throw SwapPlan.outdated(rollback.version.subject, refusal: DataRollback.refusal)
             }
         }
 
         func exchange(via access: SwapAccess) async throws -> SwapResult {
-            let client = UpdateClient(context: access.context, hosts: access.hosts)
-            try await client.rollBackImage(name, from: rollback.last)
+            try await rollback.version.restore(access)
             return .changed(nil)
         }
     }
 
-    private static let refusal = "nothing was rolled back"
+    fileprivate static let refusal = "nothing was rolled back"
 
     let context: OperationContext
-    let unit: UpdateStatus
-    let last: UpdateStatus.Last
+    let version: Version
     let point: RestorePoint
 
     private var backups: BackupClient { BackupClient(context) }
 
     func plan() async throws -> SwapPlan {
-        let design = try await workspace.intent()
-        let stacks: [String] = ([unit.stack] + design.stacks(writingTo: point.items)).unique
-        let swap = PendingSwap.rollback(of: unit.name, items: point.items, stacks: stacks)
+        let writers: [String] = try await writers()
+        let stacks: [String] = ([version.stack] + writers).unique
+        let swap = PendingSwap.rollback(of: version.subject, to: version.release, items: point.items, stacks: stacks)
         return try await withStoreAccess { access in
             let services = try await access.services()
             let hold = try ServiceHold(for: swap, among: services) { (all: [Docker.Service]) -> [String] in
                 all.filter { swap.affects($0) && !$0.isJob }.map(\.spec.name)
             }
-            if hold.earlier == nil { try point.requireCoverage(of: unit, among: services) }
+            if hold.earlier == nil { try point.requireCoverage(for: version, among: services) }
             let kept: String = point.items.map { replacement(of: $0.name).aside }.joined(separator: ", ")
             return SwapPlan(
-                subject: unit.name,
-                command: "trivet update rollback --with-data",
+                subject: version.subject,
+                command: "trivet \(version.release == nil ? "update " : "")rollback --with-data",
                 question: "Roll back, without the data written since then?",
                 refusal: Self.refusal,
-                steps: try await steps(access),
+                steps: try await steps(access, isResumed: hold.earlier != nil),
                 hold: hold,
                 notes: [
                     "  - stopped meanwhile: \(hold.names.joined(separator: ", "))",
@@ -75,44 +91,47 @@ struct DataRollback: Workflow {
                     "Trivet cannot tell a migration's writes from those of users. Look for their work in the kept data.",
                 ],
                 outcome:
-                    "\(unit.name) is rolled back with its data (\(versions)). To remove the newer data, run \(removals).",
-                event: "trivet update back --with-data"
+                    "\(version.subject) is rolled back with its data (\(version.summary)). To remove the newer data, run \(removals).",
+                event: version.release == nil ? "trivet update back --with-data" : nil
             )
         }
     }
 
-    private func steps(_ access: StoreAccess) async throws -> [any SwapStep] {
+    /// Returns the stacks that have a password for one of the restore point's databases. A stack's rollback asks the
+    /// hosts, because it must work while the stacks' files are missing or broken.
+    private func writers() async throws -> [String] {
+        guard version.release != nil else { return try await workspace.intent().stacks(writingTo: point.items) }
+        return try await withStoreAccess { try await $0.hosts.ask(ImageUpdatesAPI.settings) }
+            .filter { $0.items.contains(where: point.items.contains) }.map(\.stack)
+    }
+
+    private func steps(_ access: StoreAccess, isResumed: Bool) async throws -> [any SwapStep] {
         let parts = try await withBackups(remainingParts(access))
+        if parts.isEmpty, !point.items.isEmpty, !isResumed, version.release != nil {
+            throw Failure(
+                .refused,
+                "the data of \(version.stack) has been rolled back to \(LocalTime.text(point.time)) before",
+                next: "to do that again, first remove the data that was set aside then, with \(removals)"
+            )
+        }
         let snapshots = parts.compactMap { (part: Part) -> CopyStep.Snapshot? in
             guard case .snapshot(let command) = part.work.source else { return nil }
             return CopyStep.Snapshot(volume: part.name, copying: command)
         }
-        let image = "  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time)) (\(versions))"
-        let copy = CopyStep(lines: [image], snapshots: snapshots, restores: parts.compactMap(\.restore))
+        let copy = CopyStep(lines: ["  ~ \(version.line)"], snapshots: snapshots, restores: parts.compactMap(\.restore))
         var steps: [any SwapStep] = [copy]
         for part in parts {
             let replacement = part.work.replacement
             let advice: String =
                 "remove that obstacle, then run the same command again. Or pause the services, and run "
                 + "`trivet db dump \(replacement.other) | trivet db load \(part.name) --root` and "
-                + "`trivet update rollback \(unit.name)`"
+                + "`\(version.command)`"
             let text: String? = try await describe(part, access)
             let role = ReplacementStep.Role.part(obstacleAdvice: advice)
             steps.append(ReplacementStep(replacement, in: part.store, role: role, losses: .ignored, text: text))
         }
-        steps.append(ImageStep(rollback: self, agreed: parts.map(\.work)))
+        steps.append(VersionStep(rollback: self, agreed: parts.map(\.work)))
         return steps
-    }
-
-    /// The change of versions, such as `1.43 → 1.39`. Builds of the same tag are named by their digests.
-    private var versions: String {
-        let images = [ImageReference(last.to), ImageReference(last.from)]
-        let isSameTag = images[0].version == images[1].version
-        let names: [String] = images.map { image in
-            guard isSameTag, let digest = image.digest else { return image.version }
-            return "build \(digest.dropFirst(7).prefix(7))"
-        }
-        return names.joined(separator: " → ")
     }
 
     private var removals: String {
@@ -170,7 +189,8 @@ struct DataRollback: Workflow {
     private func describe(_ part: Part, _ access: StoreAccess) async throws -> String? {
         guard part.work.isInPlace else { return nil }
         let backupTime = part.store.replaysChanges ? nil : part.restore?.snapshot.time
-        let origin = backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "its state before the update"
+        let origin =
+            backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "its state of \(LocalTime.text(point.time))"
         do {
             let writes = try await part.store.writes(
                 to: part.name,
@@ -189,7 +209,7 @@ struct DataRollback: Workflow {
             .refused,
             "\(name) cannot be restored to \(LocalTime.text(point.time)): \(why)",
             next:
-                "run `trivet update rollback \(unit.name)`, then `trivet restore \(name) --replace --at TIME` with a time from `trivet backup list`"
+                "run `\(version.command)`, then `trivet restore \(name) --replace --at TIME` with a time from `trivet backup list`"
         )
     }
 }
@@ -197,10 +217,14 @@ struct DataRollback: Workflow {
 extension RestorePoint {
     /// Throws if the stack now has data that no restore point covers. A point does not list such data as omitted if it
     /// was taken by an earlier version of Trivet, or before the upgrade's first deployment of the stack.
-    fileprivate func requireCoverage(of unit: UpdateStatus, among services: [Docker.Service]) throws {
+    fileprivate func requireCoverage(for version: DataRollback.Version, among services: [Docker.Service]) throws {
         var current = self
-        current.noteOmissions(of: services.filter { $0.spec.labels?[Labels.stack] == unit.stack })
-        if let refusal = current.refusalOfRollback(of: unit.name, in: unit.stack) { throw refusal }
+        current.noteOmissions(of: services.filter { $0.spec.labels?[Labels.stack] == version.stack })
+        for point in [self, current] {
+            if let refusal = point.refusalOfRollback(of: version.subject, in: version.stack, by: version.command) {
+                throw refusal
+            }
+        }
     }
 }
 
@@ -210,15 +234,36 @@ extension UpdateClient {
             $0.last != nil
         }
         guard let last = unit.last else { return }
+        let version = DataRollback.Version.image(before: last, of: unit)
         if withData, let mark = last.mark {
-            if let refusal = mark.refusalOfRollback(of: unit.name, in: unit.stack) { throw refusal }
-            return try await DataRollback(context: context, unit: unit, last: last, point: mark).plan().run(in: context)
+            return try await DataRollback(context: context, version: version, point: mark).plan().run(in: context)
         }
         if withData {
             let services: [Docker.Service] = try await withStoreAccess { try await $0.services() }
-            try RestorePoint(time: last.began).requireCoverage(of: unit, among: services)
+            try RestorePoint(time: last.began).requireCoverage(for: version, among: services)
         }
         try await rollBackImage(unit.name, from: last)
         say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
+    }
+}
+
+extension DataRollback.Version {
+    static func image(before last: UpdateStatus.Last, of unit: UpdateStatus) -> Self {
+        let images = [ImageReference(last.to), ImageReference(last.from)]
+        // Builds of the same tag are named by their digests.
+        let names: [String] = images.map { image in
+            guard images[0].version == images[1].version, let digest = image.digest else { return image.version }
+            return "build \(digest.dropFirst(7).prefix(7))"
+        }
+        let change: String = names.joined(separator: " → ")
+        let line =
+            "\(unit.name): the image that it had before \(LocalTime.text(last.mark?.time ?? last.began)) (\(change))"
+        return Self(subject: unit.name, stack: unit.stack, line: line, summary: change) { access in
+            let now = try await UpdateClient(context: access.context, hosts: access.hosts).units(unit.name).first?.last
+            guard now?.mark != last.mark || now?.to != last.to else { return }
+            throw SwapPlan.outdated(unit.name, refusal: DataRollback.refusal)
+        } restore: { access in
+            try await UpdateClient(context: access.context, hosts: access.hosts).rollBackImage(unit.name, from: last)
+        }
     }
 }

@@ -7,7 +7,7 @@ groups:
     keep_firing_for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "{{ $labels.instance }} does not respond"
+      summary: "{{ with query \"min(trivet_sites_down)\" }}{{ $down := . | first | value }}{{ if eq $down 0.0 }}all sites work, but {{ else if eq $down 1.0 }}1 site is down, and {{ else }}{{ $down }} sites are down, and {{ end }}{{ end }}{{ $labels.instance }} does not respond"
       next: "trivet status"
   - alert: ExporterDown
     expr: up{job=~"node|trivet|database|prometheus|alertmanager"} == 0 unless on (instance) ALERTS{alertname="HostDown", alertstate="firing"}

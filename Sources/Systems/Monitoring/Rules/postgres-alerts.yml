@@ -6,7 +6,7 @@ groups:
     for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "PostgreSQL accepts no writes"
+      summary: "{{ if query \"trivet_postgres_unknown == 1\" }}PostgreSQL does not respond in time, so it is unknown whether it accepts writes{{ else }}PostgreSQL accepts no writes{{ end }}"
       next: "trivet db status"
   - alert: PostgresMemberMissing
     expr: trivet_postgres_member_ready == 0 unless on () ALERTS{alertname="HostDown", alertstate="firing"}

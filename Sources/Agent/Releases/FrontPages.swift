@@ -1,0 +1,112 @@
+import Engines
+import Estate
+import Planning
+import Systems
+import Timeouts
+
+/// Finds out whether the routes' front pages work, for the status and for the alert about a lost host. It requests them
+/// only when somebody asks, and while a host is lost.
+final class FrontPages: CancellableService {
+    private struct Reading: Sendable, Equatable {
+        var at: TaskClock.Instant
+        /// The server error of each page that has responded, or an empty text for one that works.
+        var failures: [String: String] = [:]
+        /// Whether all requests have ended.
+        var isComplete = false
+    }
+
+    private enum Timeouts {
+        static let page = Duration.seconds(10)
+        static let whileHostIsLost = Duration.seconds(5)
+        /// A failover takes seconds, and the alert must not call its sites down.
+        static let failover = Duration.seconds(12)
+    }
+
+    private let context: AgentContext
+    private let settings: @Sendable () -> [StackUpdates]
+    private let wanted = WakeSignal()
+    private let isWanted = ObservableValue(false)
+    private let reading = ObservableValue<Reading?>(nil)
+    private let lostSince = ObservableValue<TaskClock.Instant?>(nil)
+
+    init(context: AgentContext, settings: @escaping @Sendable () -> [StackUpdates]) {
+        self.context = context
+        self.settings = settings
+    }
+
+    /// Adds the state of their front pages to routes. A page that is slower than `patience` keeps its last state.
+    ///
+    /// - Parameter age: the age up to which earlier responses will do.
+    func adding(to routes: [RouteStatus], upTo age: Duration, patience: Duration) async -> [RouteStatus] {
+        let asked = TaskClock.now
+        if reading.value.map({ asked - $0.at > age }) ?? true {
+            isWanted.put(true)
+            wanted.raise()
+        }
+        let subscription = reading.subscribe()
+        defer { reading.leave(subscription.number) }
+        while reading.value.map({ !$0.isComplete || asked - $0.at > age }) ?? true, TaskClock.now - asked < patience {
+            guard (try? await subscription.signal.wait(upTo: patience - (TaskClock.now - asked))) != nil else { break }
+        }
+        let failures: [String: String] = reading.value?.failures ?? [:]
+        return routes.map { (route: RouteStatus) -> RouteStatus in
+            var route = route
+            route.works = route.problem == nil ? failures[route.host].map(\.isEmpty) : false
+            if route.problem == nil, route.works == false { route.failure = failures[route.host] }
+            return route
+        }
+    }
+
+    func work() async {
+        while (try? await SharedTimer.wait(for: wanted, Timeouts.whileHostIsLost)) != nil {
+            let isHostLost: Bool = !context.suspects.current.isEmpty
+            lostSince.put(isHostLost ? lostSince.value ?? TaskClock.now : nil)
+            guard isHostLost || isWanted.value, let table = await context.table.current() else { continue }
+            isWanted.put(false)
+            await read(table)
+        }
+    }
+
+    private func read(_ table: RoutingTable) async {
+        let routes = table.withoutRelayedPorts.routes.filter { $0.isPaused != true && !$0.upstreams.isEmpty }
+        let watches: [PageCheck] = settings().flatMap { $0.watches ?? [] }
+        // An old response says nothing about a page that is slow now.
+        let isRecent: Bool = reading.value.map { TaskClock.now - $0.at < .seconds(120) } ?? false
+        var current = Reading(at: TaskClock.now, failures: isRecent ? reading.value?.failures ?? [:] : [:])
+        reading.put(current)
+        await withTaskGroup(of: (String, String?).self) { group in
+            for route in routes { group.addTask { (route.host, await self.failure(of: route, in: table, watches)) } }
+            for await (route, failure) in group {
+                current.failures[route] = failure
+                reading.put(current)
+            }
+        }
+        current.failures = current.failures.filter { entry in routes.contains { $0.host == entry.key } }
+        current.isComplete = true
+        reading.put(current)
+    }
+
+    /// Returns a page's server error, an empty text if it works, or nil if it does not respond in time.
+    private func failure(of route: RoutingTable.Route, in table: RoutingTable, _ watches: [PageCheck]) async -> String?
+    {
+        var visitor = PageVisitor(context: context, table: table, stack: route.stack)
+        visitor.deadline = Timeouts.page
+        guard !PageCheck.isErrorIntended(on: route.host, by: watches) else { return "" }
+        let visit = try? await visitor.visit([.frontPage(of: route.host)], at: .anyTask).first
+        guard let status = visit?.status else { return nil }
+        return status >= 500 ? visit?.failure : ""
+    }
+
+    /// Exports how many sites are down, but only while a host is lost and the pages have just been requested.
+    func metrics(_ page: inout MetricsPage) async {
+        guard let since = lostSince.value, let reading = reading.value, reading.at >= since,
+            let routes = await context.table.current()?.withoutRelayedPorts.routes.filter({ $0.isPaused != true }),
+            !routes.isEmpty
+        else { return }
+        let down: Int = routes.count { $0.upstreams.isEmpty || reading.failures[$0.host]?.isEmpty == false }
+        let working: Int = routes.count { !$0.upstreams.isEmpty && reading.failures[$0.host]?.isEmpty == true }
+        guard working == routes.count || (down > 0 && reading.at - since >= Timeouts.failover) else { return }
+        page.family("trivet_sites_down", "gauge", "Routes whose front page fails, while another host is lost.")
+        page.sample([], down)
+    }
+}
