@@ -19,6 +19,7 @@ extension EndToEnd.Updates {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let shop = try await MountedShop(in: lab)
+            let began = Date()
             try await shop.deploy(word: "two", page: "echo 'second ', getenv('WORD');").expect(0)
             let broken = try await shop.deploy(word: "two", page: "echo 'no semicolon' echo 1;").expect(1)
             broken.says("was rolled back", "shop.example/ responded with 500", "Parse error", "is running again")
@@ -29,7 +30,9 @@ extension EndToEnd.Updates {
             try await lab.succeed("rollback", "shop", "--yes")
             #expect(try await lab.shop() == "first one")
             try await lab.trivet("rollback", "shop", "--to", "9999").expect(2).says("has no release 9999")
-            try await lab.trivet("events", "shop", "--since", "1h").expect(0).says("rolled back")
+            let events = try await lab.succeed("events", "shop", "--since", "\(Int(Date().timeIntervalSince(began)))s")
+            events.says("rolled back")
+            #expect(!events.words.contains("route lost its last task"))
         }
     }
 
@@ -49,7 +52,7 @@ extension EndToEnd.Updates {
             try await shop.awaitResult(.rolledBack)
             let edge = try #require(lab.names.first { $0 != leader })
             #expect(try await lab.ask("shop.example", edge: edge).body.hasPrefix("first one"))
-            try await lab.trivet("status").expect(1).says("was rolled back", leader)
+            try await lab.trivet("status").expect(1).says("sites work", "was rolled back", leader)
             try await lab.lab("start", leader)
             try await lab.becomesWell(within: .seconds(240))
             try await lab.trivet("events", "--since", "10m").expect(0).says("unexpected boot of")

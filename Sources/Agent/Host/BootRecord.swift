@@ -1,4 +1,3 @@
-import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -9,7 +8,7 @@ import Timeouts
 /// Tells a boot from a restart of the agent, and a power cut from a shutdown.
 struct BootRecord: Sendable {
     private struct Content: Codable {
-        /// The kernel's ID of the boot.
+        /// See ``BootID``.
         var id: String
         /// The time at which the agent first started in this boot, or nil if it was installed then.
         var since: Date?
@@ -21,7 +20,7 @@ struct BootRecord: Sendable {
     private static let startingTime = 180.0
 
     let path: String
-    var id: String = HostFacts.text("/proc/sys/kernel/random/boot_id")?.trimmed ?? ""
+    var id: String = BootID.read()
 
     private var content: Content? { HostFile.json(Content.self, at: path) }
 

@@ -74,9 +74,12 @@ actor ReleaseStore {
         var new = old
         try await edit(&new)
         if new != old {
+            let json: Data = try StatusCoding.encoder().encode(new)
+            // Times are stored in whole seconds, and callers compare the result with later readings.
+            new = try StatusCoding.decoder().decode(ReleaseHistory.self, from: json)
             try await docker.create(
                 config: Self.name(of: stack, (stored.last?.number ?? 0) + 1),
-                Array(try StatusCoding.encoder().encode(new)),
+                Array(json),
                 labels: .object([Labels.releases: .string(stack)])
             )
             let dropped: [Int] = old.releases.map(\.number).filter { new[$0] == nil }

@@ -168,5 +168,9 @@ extension EdgeRouteStatus: Listable {
 
 extension RouteStatus: Listable {
     static let columns = ["ROUTE", "SERVICE", "UPSTREAMS"]
-    var cells: [String] { [host, service, problem ?? failure ?? "\(upstreams)"] }
+    var cells: [String] {
+        let isUnknown: Bool = works == nil && upstreams > 0 && relayedPort == nil
+        let state: String = "\(upstreams)" + (isUnknown ? ", page unknown: no response in time" : "")
+        return [host, service, problem ?? failure ?? state]
+    }
 }

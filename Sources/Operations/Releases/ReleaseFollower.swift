@@ -36,7 +36,9 @@ struct ReleaseFollower: Sendable {
             }
             for progress in all where progress.release.number >= numbers[progress.release.stack] ?? .max {
                 let stack = progress.release.stack
-                if let step = progress.step, step != known[stack]?.step { await report("\(stack): \(step)") }
+                if let step = progress.step, step != known[stack]?.step, progress.release.result == nil {
+                    await report("\(stack): \(step)")
+                }
                 if known[stack]?.release.result == nil { known[stack] = await own(progress, numbers[stack], order) }
                 if known[stack]?.release.result == nil { await assist(progress) }
             }

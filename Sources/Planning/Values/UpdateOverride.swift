@@ -45,7 +45,10 @@ package enum UpdateOverride {
 
     private static func begin(_ spec: inout JSONValue) {
         lift(&spec)
-        let own: Data = (try? JSONEncoder().encode(spec["UpdateConfig"])) ?? Data()
+        // Any difference in a repeated spec makes Swarm begin its update again, with the next replica.
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        let own: Data = (try? encoder.encode(spec["UpdateConfig"])) ?? Data()
         spec["Labels"][Labels.ownUpdateConfig] = .string(String(decoding: own, as: UTF8.self))
     }
 }
