@@ -131,6 +131,16 @@ struct ReleaseTests {
         #expect(throws: ReleaseRefusal.self) { try memory.token(of: ambiguous) }
     }
 
+    @Test mutating func `a caller whose migration has broken the previous image too learns how to restore the data`()
+        throws
+    {
+        try ask("2")
+        try start()
+        memory.runs[unit.name]?.mark = RestorePoint(time: Self.now, items: [BackupItem(.database, "site")])
+        memory.end(unit.name, stranded: "a.example/ responded with 500", now: Self.now)
+        #expect(memory.releases?.first?.outcome?.contains("--with-data") == true)
+    }
+
     @Test mutating func `a release is live only after its trial, and failed only after its rollback`() throws {
         try ask("2")
         try start()

@@ -34,7 +34,8 @@ struct ReleaseRunner: Sendable {
     ///
     /// - Returns: whether the next pass may follow at once.
     mutating func pass(_ release: Release, in history: ReleaseHistory) async throws -> Bool {
-        var trial = self.trial.flatMap { $0.belongs(to: release) ? $0 : nil } ?? ReleaseTrial(release, now: time.now())
+        if self.trial?.belongs(to: release) == false { (self.trial, step) = (nil, nil) }
+        var trial = self.trial ?? ReleaseTrial(release, now: time.now())
         defer { self.trial = trial }
         var seen = try await observe(release)
         seen.isUnproven = history.isUnproven

@@ -209,7 +209,8 @@ extension ImageUpdateState {
         let isLive = stranded == nil && run.failure == nil
         let isInterrupted = !isLive && stranded == nil && refusal(of: run.offer.image, in: run.stack) == nil
         if !isInterrupted || !requeue(run.offer.release, of: unit, now: now) {
-            settle(run.offer.release, as: isLive ? .live : .failed, outcome, now: now)
+            let advice: String = run.isStranded ? "; \(UpdateStatus.Last(run).advice(for: unit))" : ""
+            settle(run.offer.release, as: isLive ? .live : .failed, outcome + advice, now: now)
         }
         run.outcome = outcome
         run.phase = .over
