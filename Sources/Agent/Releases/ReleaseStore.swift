@@ -9,7 +9,7 @@ import Systems
 /// Stores each stack's ``ReleaseHistory`` in a numbered Swarm config. Each change creates the config with the next
 /// number. Swarm rejects duplicate names, so two agents cannot overwrite each other's changes.
 actor ReleaseStore {
-    /// What the leader's agent is doing for a release.
+    /// The current step of a release, which the leader keeps in memory for the commands that wait for it.
     struct Activity: Sendable {
         var number: Int
         var step: String?

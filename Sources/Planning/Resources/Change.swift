@@ -22,7 +22,7 @@ package struct Change: Sendable, Equatable, Codable {
     package var images: [String: String]?
     /// The new images that could migrate a stack's data, by service. `trivet update rollback` can undo them.
     package var riskyImages: [String: String]?
-    /// For a stack, the agent's instructions for the release. They are set just before the deployment.
+    /// The agent's instructions for deploying a stack. This is nil until the command has announced the release.
     package var release: ReleaseTerms?
     /// For a stack, the privileges that its services gain or lose.
     package var privileges: [PrivilegeChange]?

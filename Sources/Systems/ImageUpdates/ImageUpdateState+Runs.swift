@@ -97,7 +97,7 @@ extension ImageUpdateState {
         return true
     }
 
-    /// What an update needs of its stack's releases.
+    /// A request from an update to begin or abort a release of its stack.
     package enum ReleaseNeed: Sendable, Equatable {
         case begin
         /// The operator has rolled the update back during its check.

@@ -46,7 +46,7 @@ package struct Release: Sendable, Equatable, Codable {
         }
     }
 
-    /// How the stack did before the release.
+    /// The state of the stack's pages before the release. The check compares the new version with it.
     package struct Baseline: Sendable, Equatable, Codable {
         /// The pages that did not fail.
         package var pages: [PageCheck] = []
@@ -136,7 +136,7 @@ package struct Release: Sendable, Equatable, Codable {
     var stays: Bool { result == .live || result == .failed }
 }
 
-/// Who has asked for a release.
+/// The operator, token or agent that requested a release, and the Git commit that it came from.
 package struct ReleaseOrigin: Sendable, Equatable, Codable {
     package enum Kind: String, Sendable, Codable, CaseIterable {
         case deployment, update, token, rollback
@@ -169,7 +169,7 @@ package struct DeploymentRequest: Sendable, Equatable, Codable {
     package var editedVolumes: [String]
     /// The longest time without progress, in seconds.
     package var timeout: Int
-    /// Whether a larger workflow has changed the stack's data for this deployment, so that there is no way back.
+    /// Whether the release must not be rolled back, because a command such as `trivet db move` has moved its data.
     package var isFinal = false
 
     package init(

@@ -2,7 +2,7 @@ import EngineTypes
 import Estate
 import Planning
 
-/// What a ``ReleaseTrial`` remembers of its requests.
+/// The latest probe results of a ``ReleaseTrial``, and the times from which its limits are counted.
 struct PageTrial: Sendable {
     var probed: Duration?
     var findings = ReleaseProbe.Findings()

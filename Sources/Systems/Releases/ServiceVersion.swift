@@ -30,7 +30,7 @@ package struct ServiceVersion: Sendable, Equatable, Codable {
         return versions
     }
 
-    /// Describes how a stack has changed, such as `web: 1.4 → 1.5`. Pausing a service is no change.
+    /// Describes how a stack has changed, such as `web: 1.4 → 1.5`. A paused service does not count as changed.
     static func changes(from old: [String: Self], to new: [String: Self], in stack: String) -> [String] {
         Set(old.keys).union(new.keys).sorted().compactMap { (name: String) -> String? in
             let short: String = name.trimmingBytePrefix("\(stack)_")
