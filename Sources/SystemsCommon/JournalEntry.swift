@@ -79,7 +79,11 @@ package struct EventFilter: Sendable, Equatable {
 
     package func admits(_ event: JournalEntry) -> Bool {
         guard event.time >= since ?? event.time, event.time <= until ?? event.time else { return false }
-        guard let stack = names.first, !Self.causes.contains(event.what) else { return true }
+        return names.isEmpty || Self.causes.contains(event.what) || concernsStack(event)
+    }
+
+    package func concernsStack(_ event: JournalEntry) -> Bool {
+        guard let stack = names.first else { return false }
         let text = "\(event.what) \(event.subject) \(event.detail)".utf8
         let words = text.split { " ,:;()`/".utf8.contains($0) }
         return words.contains { word in

@@ -117,6 +117,8 @@ package struct RouteStatus: Sendable, Equatable, Codable {
     package var works: Bool?
     /// The front page's server error, such as `example.org/ responded with 500`.
     package var failure: String?
+    /// Whether the front page was requested, and did not respond in time.
+    package var isLate: Bool?
 
     package init(host: String, service: String, upstreams: Int, problem: String? = nil) {
         self.host = host

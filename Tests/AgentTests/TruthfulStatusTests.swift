@@ -36,6 +36,14 @@ import Testing
         #expect(verdict.consequences == (works == false ? ["b/ responded with 500"] : nil))
     }
 
+    @Test(arguments: [[], ["h2"]]) func `the first line names a site that does not respond in time`(silent: [String]) {
+        var late = route("a", works: nil)
+        late.isLate = true
+        let verdict = Verdict.judge(hosts: VerdictTests.estate(3, silent: .init(silent)), services: [], routes: [late])
+        #expect(verdict.line.contains("a did not respond in time"))
+        #expect(verdict.line.hasPrefix("all is well") == silent.isEmpty)
+    }
+
     @Test func `a boot is named as the cause, and only while something is wrong`() {
         var hosts = VerdictTests.estate(3)
         for index in hosts.indices { hosts[index].hasJustBooted = true }

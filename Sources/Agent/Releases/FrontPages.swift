@@ -9,6 +9,7 @@ import Timeouts
 final class FrontPages: CancellableService {
     private struct Reading: Sendable, Equatable {
         var at: TaskClock.Instant
+        var requested: Set<String>
         /// The server error of each page that has responded, or an empty text for one that works.
         var failures: [String: String] = [:]
         /// Whether all requests have ended.
@@ -49,10 +50,12 @@ final class FrontPages: CancellableService {
             guard (try? await subscription.signal.wait(upTo: patience - (TaskClock.now - asked))) != nil else { break }
         }
         let failures: [String: String] = reading.value?.failures ?? [:]
+        let requested: Set<String> = reading.value?.requested ?? []
         return routes.map { (route: RouteStatus) -> RouteStatus in
             var route = route
             route.works = route.problem == nil ? failures[route.host].map(\.isEmpty) : false
             if route.problem == nil, route.works == false { route.failure = failures[route.host] }
+            if route.works == nil, requested.contains(route.host) { route.isLate = true }
             return route
         }
     }
@@ -72,7 +75,8 @@ final class FrontPages: CancellableService {
         let watches: [PageCheck] = settings().flatMap { $0.watches ?? [] }
         // An old response says nothing about a page that is slow now.
         let isRecent: Bool = reading.value.map { TaskClock.now - $0.at < .seconds(120) } ?? false
-        var current = Reading(at: TaskClock.now, failures: isRecent ? reading.value?.failures ?? [:] : [:])
+        var current = Reading(at: TaskClock.now, requested: Set(routes.map(\.host)))
+        if isRecent { current.failures = reading.value?.failures ?? [:] }
         reading.put(current)
         await withTaskGroup(of: (String, String?).self) { group in
             for route in routes { group.addTask { (route.host, await self.failure(of: route, in: table, watches)) } }
@@ -86,15 +90,25 @@ final class FrontPages: CancellableService {
         reading.put(current)
     }
 
-    /// Returns a page's server error, an empty text if it works, or nil if it does not respond in time.
+    /// Returns a page's server error on any task, an empty text if it works on all, or nil if one is too slow.
     private func failure(of route: RoutingTable.Route, in table: RoutingTable, _ watches: [PageCheck]) async -> String?
     {
         var visitor = PageVisitor(context: context, table: table, stack: route.stack)
         visitor.deadline = Timeouts.page
         guard !PageCheck.isErrorIntended(on: route.host, by: watches) else { return "" }
-        let visit = try? await visitor.visit([.frontPage(of: route.host)], at: .anyTask).first
-        guard let status = visit?.status else { return nil }
-        return status >= 500 ? visit?.failure : ""
+        return await withTaskGroup(of: PageVisitor.Visit?.self) { [visitor] group in
+            for index in route.upstreams.indices {
+                group.addTask { try? await visitor.visit([.frontPage(of: route.host)], at: .task(index)).first }
+            }
+            var isComplete = true
+            for await visit in group {
+                if visit?.status == nil { isComplete = false }
+                guard visit?.status ?? 0 >= 500 else { continue }
+                group.cancelAll()
+                return visit?.failure
+            }
+            return isComplete ? "" : nil
+        }
     }
 
     /// Exports how many sites are down, but only while a host is lost and the pages have just been requested.

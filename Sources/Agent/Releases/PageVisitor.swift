@@ -10,6 +10,8 @@ struct PageVisitor: Sendable {
         case edge
         /// A task that gets visitors, without the way through Caddy.
         case anyTask
+        /// The task at this position among those that get visitors.
+        case task(Int)
         /// The task that gets no visitors yet, if the route has one.
         case newTask
     }
@@ -97,6 +99,7 @@ struct PageVisitor: Sendable {
         switch destination {
         case .edge: return nil
         case .anyTask: return found?.upstreams.first
+        case .task(let index): return found?.upstreams.dropFirst(index).first
         case .newTask: return found?.candidates?.first
         }
     }

@@ -40,15 +40,15 @@ struct EventsCommand: AsyncParsableCommand {
         let context = try estate.context()
         let range = try TimeArgument().range(tail: nil, since: since, until: until)
         var filter = EventFilter(since: range.since?.date, until: range.until?.moved(by: 1).date)
-        if let stack {
-            let stacks: [StackSpec] = try context.workspace.draft().stacks
-            guard let spec = stacks.first(where: { $0.name == stack }) else {
-                throw Failure.unknown("the estate has no stack", [stack], among: stacks.map(\.name))
-            }
-            filter.names = [stack] + spec.routes.map(\.hostName)
-        }
+        let stacks: [StackSpec] = try context.workspace.draft().stacks
+        let spec: StackSpec? = stacks.first { $0.name == stack }
+        if let stack { filter.names = [stack] + (spec?.routes.map(\.hostName) ?? []) }
         let route = JournalAPI.estateEvents.selecting(filter).query("limit", limit ?? (since == nil ? 50 : 10_000))
         let found = try await EstateClient(context).get(route)
+        // A stack that has been removed is known only by its events.
+        if let stack, spec == nil, !found.events.contains(where: filter.concernsStack) {
+            throw Failure.unknown("the estate has no stack", [stack], among: stacks.map(\.name))
+        }
         try Listing.print(found.events.sorted { $0.time < $1.time }, as: format)
         TerminalDialogue().reportUnresponsive(found.missing)
     }

@@ -62,7 +62,7 @@ package struct Verdict: Sendable, Equatable, Codable {
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
         let isHostAway: Bool = hosts.contains { !$0.answered } || !found.consequences.isEmpty
         let sites: String? = isHostAway ? sites(of: served) : nil
-        let first: String = [sites, health(found)].compactMap { $0 }.joined(separator: "; ")
+        let first: String = [sites, health(found), sites == nil ? lateness(of: served) : nil].compactMap { $0 }.joined(separator: "; ")
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
@@ -101,13 +101,19 @@ package struct Verdict: Sendable, Equatable, Codable {
     /// Returns nil if there are no routes, or if nobody has asked for their pages.
     private static func sites(of routes: [RouteStatus]) -> String? {
         let pages: [RouteStatus] = routes.filter { $0.relayedPort == nil }
-        guard pages.contains(where: { $0.works != nil }) else { return nil }
+        guard pages.contains(where: { $0.works != nil || $0.isLate == true }) else { return nil }
         let (down, unknown) = (pages.count { $0.works == false }, pages.count { $0.works == nil })
-        guard pages.count > 1 else { return down == 0 ? "the site works" : "the site is down" }
+        guard pages.count > 1 else { return lateness(of: pages) ?? (down == 0 ? "the site works" : "the site is down") }
         guard down + unknown > 0 else { return "all \(pages.count) sites work" }
         let slow: String = unknown == 0 ? "" : ", and \(unknown) did not respond in time"
         guard down > 0 else { return "\(pages.count - unknown) of \(pages.count) sites work\(slow)" }
         return "\(down) of \(pages.count) sites \(down == 1 ? "is" : "are") down\(slow)"
+    }
+
+    private static func lateness(of routes: [RouteStatus]) -> String? {
+        let late: [String] = routes.filter { $0.isLate == true }.map(\.host)
+        guard let first = late.first else { return nil }
+        return "\(late.count == 1 ? first : "\(late.count) sites") did not respond in time"
     }
 
     private static func booting(_ hosts: [HostStatus]) -> String? {
