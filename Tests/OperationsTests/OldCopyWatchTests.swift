@@ -59,6 +59,20 @@ import Testing
         }
     }
 
+    @Test func `does not report the rows that db follow has brought, but later ones and files`() async throws {
+        try await DatabasePair.with { pair in
+            let (site, watch) = try await moved(pair)
+            try await site.shell("echo 12 > www/wind")
+            try watch.suspend(["forum"])
+            try await pair.run("INSERT INTO post VALUES (36)", on: pair.old)
+            #expect(try await watch.check(isThorough: true).tables == [])
+            try await watch.resume(["forum"])
+            #expect(try await watch.check(isThorough: true).changes == ["the file \(pair.files["www"])/wind"])
+            try await pair.run("INSERT INTO post VALUES (37)", on: pair.old)
+            #expect(try await watch.check(isThorough: true).tables == ["forum.post"])
+        }
+    }
+
     @Test func `reports a file although the old database server has been stopped`() async throws {
         try await DatabasePair.with { pair in
             let (site, watch) = try await moved(pair)

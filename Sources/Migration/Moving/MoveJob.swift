@@ -20,6 +20,8 @@ struct MoveJob: Sendable {
     private var files: MovedFiles { MovedFiles(context: context) }
     private var databases: DatabaseMove { DatabaseMove(context: context) }
 
+    private var watches: [OldCopyWatch] { OldCopyWatch.all(like: context).filter { $0.server == request.server } }
+
     func run() async throws -> MoveReply {
         // The name becomes a directory, which `--finish` deletes.
         guard request.server.contains(where: { $0 != "." }) else {
@@ -46,10 +48,14 @@ struct MoveJob: Sendable {
         case .rehearse: reply.rehearsal = try await Rehearsal(context).run()
         case .cutOver: reply.outageSeconds = try await cutOver()
         case .review: try await review([OldCopyWatch(context: context)])
-        case .follow: try await databases.follow()
-        case .stopFollowing: try await databases.stopFollowing()
+        case .follow:
+            for watch in watches { try watch.suspend(request.plan.databases) }
+            try await databases.follow()
+        case .stopFollowing:
+            try await databases.stopFollowing()
+            for watch in watches { try await watch.resume(request.plan.databases) }
         case .finish:
-            try await review(OldCopyWatch.all(like: context).filter { $0.server == request.server })
+            try await review(watches)
             try await Rehearsal(context).removeLeftovers()
             reply.leftovers = try await link.remove()
         }

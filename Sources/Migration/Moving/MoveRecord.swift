@@ -27,7 +27,7 @@ struct MoveRecord: Sendable, Codable, Equatable {
     /// The state against which the watch compares the old copy, or nil if an earlier release has moved the application.
     var oldCopy: IdleSide? {
         guard let idle, idle.side == .oldServer else { return reviewed }
-        guard let time = idle.time, let reviewed, time < reviewed.time ?? 0 else { return idle }
+        guard let time = idle.time, let reviewed, time <= reviewed.time ?? 0 else { return idle }
         return reviewed
     }
 }

@@ -82,6 +82,22 @@ struct OldCopyWatch: Sendable {
         try store(OldCopyReport(app: request.app, server: server))
     }
 
+    /// Leaves databases out while `trivet db follow` keeps them equal to the estate's.
+    func suspend(_ databases: [String]) throws {
+        guard var state = context.record.oldCopy else { return }
+        for name in databases { state.checksums[name] = nil }
+        try context.changeRecord { $0.reviewed = state }
+    }
+
+    /// Watches those databases again, from their present state on.
+    func resume(_ databases: [String]) async throws {
+        guard var state = context.record.oldCopy else { return }
+        for name in databases where request.plan.databases.contains(name) && state.checksums[name] == nil {
+            state.checksums[name] = try await sql.checksums(of: name, on: .oldServer)
+        }
+        try context.changeRecord { $0.reviewed = state }
+    }
+
     /// Throws if the old copy has changed, unless the operator accepts that.
     ///
     /// - Returns: the reason why the old copy could not be searched, if any.

@@ -47,12 +47,15 @@ struct MoveSQL: Sendable {
         return owner
     }
 
+    /// Returns the option file of a database's owner, which an apply creates.
+    func login(of database: String) throws -> String { "\(clientsDirectory)/\(try owner(of: database)).cnf" }
+
     /// Returns a client of the estate with the rights of one database, for all SQL that the old server can influence.
     /// It bypasses the router, but shows the router's certificate, which the account requires.
     ///
     /// - Parameter member: the address of another member to connect to, instead of this host's.
     func ownerClient(of database: String, member: String? = nil, options: [String] = []) throws -> Command {
-        var arguments = ["--defaults-file=\(clientsDirectory)/\(try owner(of: database)).cnf"]
+        var arguments = ["--defaults-file=\(try login(of: database))"]
         if let member {
             arguments += ["--protocol=tcp", "--host=\(member)", "--port=\(DatabaseNames.port)"]
         } else {

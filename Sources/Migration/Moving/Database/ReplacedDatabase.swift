@@ -2,6 +2,7 @@ import DataStores
 import Engines
 import Escaping
 import FoundationEssentials
+import Hosts
 import Operations
 import Planning
 
@@ -38,6 +39,14 @@ struct ReplacedDatabase: Sendable {
     func replace(by load: () async throws -> Void) async throws {
         let tables = try await tables(of: database)
         guard !tables.isEmpty else { return try await load() }
+        // Putting the tables back needs the same login as loading.
+        guard try side != .estate || HostFile.exists(sql.login(of: database)) else {
+            throw Failure(
+                .refused,
+                "the user of \(database) does not exist yet, so nothing was loaded",
+                next: "trivet apply"
+            )
+        }
         try await refuseForeignKeys()
         try await save(["--routines", "--events", "--add-drop-database", "--databases", database], in: schemaFile)
         try await save(["--no-create-info", "--", database], in: triggersFile)
