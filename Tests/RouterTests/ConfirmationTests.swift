@@ -79,6 +79,15 @@ import Testing
         }
     }
 
+    @Test func `a first member commits alone while the second gets its data, and with it from then on`() {
+        var snapshot = ClusterSnapshot(["a", "b", "c"].map { .init(name: $0, address: $0, port: 1) })
+        snapshot.set(.usable, of: 0)
+        snapshot.set(ClusterSnapshot.Cluster(size: 2, isExemptFromMajority: true), of: 0)
+        #expect(snapshot.confirmations(for: 0) == 0)
+        snapshot.set(.usable, of: 1)
+        #expect(snapshot.confirmations(for: 0) == 1)
+    }
+
     @Test func `the server reports commits again after a client has chosen the tracked variables`() async throws {
         try await withCluster { _, client, members in
             _ = try await client.ask("set session_track_system_variables='autocommit'")

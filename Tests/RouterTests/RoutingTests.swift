@@ -246,6 +246,12 @@ import Testing
         ),
         (
             [
+                "wsrep_on": "ON", "wsrep_cluster_status": "Primary", "wsrep_ready": "ON", "wsrep_local_state": "2",
+                MajorityExemption.variable: MajorityExemption.value,
+            ], .usable
+        ),
+        (
+            [
                 "wsrep_on": "ON", "wsrep_cluster_status": "Primary", "wsrep_ready": "ON", "wsrep_local_state": "1",
                 "wsrep_local_state_comment": "Joining",
             ], .unusable("is Joining")

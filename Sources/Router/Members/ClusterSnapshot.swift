@@ -79,7 +79,9 @@ struct ClusterSnapshot: Sendable, Equatable {
     /// The number of other members that must have a commit of this member before its client hears of it.
     func confirmations(for index: Int) -> Int {
         guard let cluster = members[index].cluster else { return 0 }
-        return (cluster.isExemptFromMajority ? min(cluster.size, order.count) : order.count) / 2
+        guard cluster.isExemptFromMajority else { return order.count / 2 }
+        // A member that still receives its first data counts towards the cluster's size, but can confirm nothing.
+        return min(cluster.size, 1 + order.count { $0 != index && isReadable($0) }) / 2
     }
 
     /// Whether enough members are available to confirm a commit of this member.

@@ -54,6 +54,8 @@ struct MemberReport: Sendable, Equatable {
         switch values["wsrep_local_state"] {
         case "4": break
         case "2" where values["wsrep_sst_donor_rejects_queries"] == "ON": return .unusable("is a donor")
+        // No other member has the data while a single server grows, and a state transfer may take hours.
+        case "2" where isExemptFromMajority: break
         case "2": return .readable(values["wsrep_desync"] == "ON" ? "is desynced" : "is a donor")
         default: return .unusable("is \(state)")
         }
