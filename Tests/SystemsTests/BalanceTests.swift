@@ -36,6 +36,14 @@ struct BalanceTests {
         return plan.moves.map { "\($0.service) \($0.from)\($0.to) \($0.way) \($0.outage)" }
     }
 
+    @Test func `sites are spread too, although the hosts have equally many tasks`() {
+        let sites = (1...6).map { Self.service("site\($0)", "A") { $0.sites = 1 } }
+        let workers = (1...12).map { Self.service("worker\($0)", $0 <= 6 ? "B" : "C") }
+        let hosts = Balance(memory: Self.memory, services: sites + workers).plan(isAsked: true).hosts ?? []
+        #expect(hosts.map(\.after.sites) == [2, 2, 2])
+        #expect(hosts.map(\.after.tasks) == [6, 6, 6])
+    }
+
     /// Hosts with these numbers of tasks. Every third task causes an outage when it moves.
     static func balance(_ counts: [Int]) -> Balance {
         let hosts = counts.indices.map { "h\($0)" }

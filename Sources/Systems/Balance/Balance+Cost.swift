@@ -11,7 +11,15 @@ extension Balance {
 
         /// The minimum improvement in each part of the cost that justifies a move. It keeps tasks from moving back and
         /// forth.
-        var margins: Cost { Cost(surplusReplicas: 1, memoryShortage: 1, fullestHost: 2, unevenTasks: taskMargin) }
+        var margins: Cost {
+            Cost(
+                surplusReplicas: 1,
+                memoryShortage: 1,
+                fullestHost: 2,
+                unevenSites: taskMargin,
+                unevenTasks: taskMargin
+            )
+        }
     }
 
     /// The drawbacks of a placement. Costs are compared field by field, in the order of declaration.
@@ -23,13 +31,15 @@ extension Balance {
         var memoryShortage: Int
         /// The memory usage of the fullest host, in tenths of its capacity.
         var fullestHost: Int
+        /// The same as ``unevenTasks`` for the tasks that serve a route, so that no host's loss takes most sites down.
+        var unevenSites: Int
         /// A measure of how unevenly tasks are spread: the differences in task count between all pairs of hosts, less a
         /// tolerance.
         var unevenTasks: Int
 
         static func < (left: Cost, right: Cost) -> Bool {
-            (left.surplusReplicas, left.memoryShortage, left.fullestHost, left.unevenTasks)
-                < (right.surplusReplicas, right.memoryShortage, right.fullestHost, right.unevenTasks)
+            (left.surplusReplicas, left.memoryShortage, left.fullestHost, left.unevenSites, left.unevenTasks)
+                < (right.surplusReplicas, right.memoryShortage, right.fullestHost, right.unevenSites, right.unevenTasks)
         }
 
         /// Returns the reason for a move that leads to this cost, or nil if the move gains too little.
@@ -39,6 +49,7 @@ extension Balance {
             if hasFallen(\.surplusReplicas) { return "its replicas share a host" }
             if hasFallen(\.memoryShortage) { return "a host's failure would leave too little memory" }
             if hasFallen(\.fullestHost) { return "\(host) has the least memory left" }
+            if hasFallen(\.unevenSites) { return "\(host) serves more sites than other hosts" }
             if hasFallen(\.unevenTasks) { return "\(host) runs more tasks than other hosts" }
             return nil
         }
@@ -66,16 +77,19 @@ extension Balance {
 
     /// Rates these loads on the assumption that no failure leaves a host short of memory.
     func optimisticCost(of loads: Loads, surplusReplicas: Int, goal: Goal) -> Cost {
-        let counts = loads.values.map(\.tasks)
-        var unevenTasks = 0
-        for count in counts {
-            for other in counts { unevenTasks += max(0, count - other - goal.toleratedTaskDifference) }
+        func unevenness(_ counts: [Int]) -> Int {
+            var sum = 0
+            for count in counts {
+                for other in counts { sum += max(0, count - other - goal.toleratedTaskDifference) }
+            }
+            return sum
         }
         return Cost(
             surplusReplicas: surplusReplicas,
             memoryShortage: 0,
             fullestHost: memory.keys.map { usedTenths(of: $0, loads) }.max() ?? 0,
-            unevenTasks: unevenTasks
+            unevenSites: unevenness(loads.values.map { $0.sites ?? 0 }),
+            unevenTasks: unevenness(loads.values.map(\.tasks))
         )
     }
 

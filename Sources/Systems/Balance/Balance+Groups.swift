@@ -11,6 +11,7 @@ extension [Balance.Service] {
             merged.companions = members.dropFirst().map(\.name)
             merged.hosts = [String](hosts.prefix(1))
             merged.weight = hosts.count
+            merged.sites = members.reduce(0) { $0 + $1.sites * $1.hosts.count }
             merged.memory = members.reduce(0) { $0 + $1.memory * $1.hosts.count }
             merged.allowed = members.reduce(merged.allowed) { $0.intersection($1.allowed) }
             merged.ports = Set(members.flatMap(\.ports))

@@ -36,13 +36,17 @@ extension Balance {
         package var tasks = 0
         /// The estimated memory of the tasks, in bytes.
         package var memory = 0
+        /// The tasks that serve a route. Older agents do not report them.
+        package var sites: Int?
 
         mutating func addTask(of service: Service) {
+            if service.sites > 0 { sites = (sites ?? 0) + service.sites }
             tasks += service.weight
             memory += service.memory
         }
 
         mutating func removeTask(of service: Service) {
+            if service.sites > 0 { sites = (sites ?? 0) - service.sites }
             tasks -= service.weight
             memory -= service.memory
         }

@@ -29,6 +29,7 @@ extension Balance.Service {
             containers.allSatisfy { $0.health != nil } && ports.isEmpty
             && (hosts.count > 1 || service.spec.labels?[Labels.routes] != nil)
         usesSlot = Self.usesSlotTemplate(service)
+        if service.spec.labels?[Labels.routes] != nil { sites = 1 }
         let mountHindrances = service.mounts.filter { $0.kind != "tmpfs" && $0.source != "/etc/localtime" }.compactMap {
             mount in
             mountHindrance(mount.source ?? "its volume", of: service, among: all, volumes: volumes)

@@ -25,6 +25,8 @@ package struct Balance: Sendable {
         /// The number of tasks that each entry of `hosts` represents. It exceeds 1 when services that share a volume
         /// move as one. It is 0 for a temporary service, such as a scheduled job.
         package var weight = 1
+        /// How many of those tasks serve a route.
+        package var sites = 0
     }
 
     package struct Move: Sendable, Equatable, Codable {
