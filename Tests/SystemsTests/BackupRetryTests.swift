@@ -44,6 +44,22 @@ import Testing
         return EstateBackups(hosts: hosts, settings: settings)
     }
 
+    @Test func `a base backup is tested on the member whose log reaches back to it, although a new one has less to do`()
+    {
+        let base = BackupItem(.postgresBase)
+        let listing = HostBackups.RepositoryListing(at: noon, snapshots: [snapshot(at: 0, tag: base.rawValue)])
+        let hosts = [("new", 0, 30.0), ("old", 1, -900)].map { name, burden, logStart in
+            var host = HostBackups(host: name, offers: [base], burden: burden, listing: listing)
+            host.postgresChanges = noon + logStart
+            return host
+        }
+        let jobs = BackupSchedule(settings: settings).next(
+            EstateBackups(hosts: hosts, settings: settings),
+            now: noon + 60
+        )
+        #expect(jobs == [.init(host: "old", job: .prove(base))])
+    }
+
     private func savers(_ estate: EstateBackups, at seconds: Double) -> [String] {
         BackupSchedule(settings: settings).next(estate, now: noon + seconds).map(\.host)
     }

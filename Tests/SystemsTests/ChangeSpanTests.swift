@@ -42,6 +42,20 @@ import Testing
         #expect(!span.hasGap)
     }
 
+    @Test func `the span of a single server's backup goes on in the cluster that it has become, but in no other`()
+        throws
+    {
+        var span = ChangeSpan(domain: 77, after: 0, standalone: 12, until: 1000)
+        var other = span
+        span.add(try #require(Self.log([(0, 10)], [(900, 0, 12), (901, 0, 13)])), named: "alone")
+        span.add(try #require(Self.log([(0, 13)], [(950, 77, 1), (1000, 77, 2)])), named: "cluster")
+        #expect(span.first == Self.place("alone", 43 + 71))
+        #expect(span.end == Self.place("cluster", 43 + 71))
+        #expect(!span.hasGap)
+        other.add(try #require(Self.log([], [(950, 77, 1)])), named: "cluster")
+        #expect(other.hasGap)
+    }
+
     @Test func `the span reaches the end of the logs if no change is after the target time`() throws {
         let span = try Self.span(Self.log([(77, 10)], [(901, 77, 13)]))
         #expect(span.first == Self.place("0", 43))

@@ -14,11 +14,12 @@ struct DatabaseChangesCommand: ParsableCommand {
 
     @Option(help: "Use this GTID domain.") var domain: Int
     @Option(help: "Start after this sequence number, the last one in the backup.") var after: Int
+    @Option(help: "Start after this sequence number of a server that has become a cluster since.") var standalone: Int?
     @Option(help: "Stop at this Unix time, in seconds.") var until: Int
     @Argument(help: "The binary log files, oldest first.", completion: .file()) var logs: [String]
 
     func run() throws {
-        var span = ChangeSpan(domain: domain, after: after, until: until)
+        var span = ChangeSpan(domain: domain, after: after, standalone: standalone, until: until)
         for name in logs {
             guard let log = BinaryLog(try Data(contentsOf: URL(filePath: name), options: .mappedIfSafe)) else {
                 throw Failure(.invalid, "\(name) is not a valid MariaDB binary log")

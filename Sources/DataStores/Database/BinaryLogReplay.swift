@@ -78,20 +78,26 @@ struct BinaryLogReplay {
         )
     }
 
-    /// Returns the sequence number of the backup's last transaction. A GTID has the form `DOMAIN-SERVER-NUMBER`.
-    private func position(of server: MariaDBServer) async throws -> Int {
+    /// Returns the options that name the backup's last transaction. A GTID has the form `DOMAIN-SERVER-NUMBER`.
+    private func position(of server: MariaDBServer) async throws -> [String] {
         let positions = try await server.query("SELECT @@gtid_slave_pos").joined().splitBytes(at: ",")
-        let own = positions.map { $0.splitBytes(at: "-") }.first { $0.first == "\(domain)" }
-        guard let number = own?.last.flatMap({ Int($0) }) else { throw JobFailure(BackupCommands.Status.noChanges) }
-        return number
+        func number(in domain: Int) -> Int? {
+            positions.map { $0.splitBytes(at: "-") }.first { $0.first == "\(domain)" }?.last.flatMap { Int($0) }
+        }
+        if let own = number(in: domain) { return ["--after", "\(own)"] }
+        // The estate has grown since the backup.
+        guard let earlier = number(in: ChangeSpan.standaloneDomain) else {
+            throw JobFailure(BackupCommands.Status.noChanges)
+        }
+        return ["--after", "0", "--standalone", "\(earlier)"]
     }
 
     /// Returns the part of the logs to replay, or nil if nothing has changed. Another process reads them, so that root
     /// never parses files that the database's user controls.
-    private func span(after position: Int, in temporary: TemporaryMariaDB) async throws
+    private func span(after position: [String], in temporary: TemporaryMariaDB) async throws
         -> (first: ChangeSpan.Place, end: ChangeSpan.Place)?
     {
-        let search = ["database-changes", "--domain", "\(domain)", "--after", "\(position)", "--until", "\(until)"]
+        let search = ["database-changes", "--domain", "\(domain)", "--until", "\(until)"] + position
         let words = ["env", "--chdir=\(temporary.files)", context.places.program] + search + ["--"] + logs.map(\.name)
         let output = CollectedLines()
         let status = try await Shell.write(

@@ -118,7 +118,12 @@ package struct BackupSchedule: Sendable {
             assignments.append(JobAssignment(host: host, job: .save(item)))
         }
         guard due.isEmpty, busy.isEmpty, let job = maintenanceJob(estate, now: now) else { return assignments }
-        let able = estate.hosts.filter { host in job.item.map(host.offers.contains) ?? true }
+        var able = estate.hosts.filter { host in job.item.map(host.offers.contains) ?? true }
+        // A member that has joined since the base backup cannot replay the changes.
+        if let item = job.item, item.kind == .postgresBase, let saved = estate.saved(item) {
+            let withLog = able.filter { $0.postgresChanges ?? .distantFuture <= saved }
+            if !withLog.isEmpty { able = withLog }
+        }
         return able.min { $0.burden < $1.burden }.map { [JobAssignment(host: $0.host, job: job)] } ?? []
     }
 

@@ -12,13 +12,16 @@ package struct ChangeSpan: Sendable, Equatable {
         }
     }
 
-    /// The GTID domain whose sequence numbers are the same on all members.
-    private let domain: Int
-    /// The sequence number of the last transaction in the backup.
-    private let backup: Int
+    /// The GTID domain of a MariaDB that is no member of a cluster.
+    package static let standaloneDomain = 0
+
+    /// The sequence number of the backup's last transaction, for each GTID domain that is replayed.
+    private let backup: [Int: Int]
     /// The time to restore to, in seconds since 1970.
     private let moment: Int
-    private var last: Int
+    private var last: [Int: Int]
+    /// The transaction of a standalone server that the logs must show, to prove that they continue its history.
+    private var awaited: Int?
     private var isOver = false
 
     /// The position of the first transaction after the backup, or nil if there is none.
@@ -26,28 +29,41 @@ package struct ChangeSpan: Sendable, Equatable {
     /// The position of the first transaction at or after the target time, or the end of the logs.
     package private(set) var end: Place?
     /// Whether transactions are missing between two logs, because the member received a state transfer in between.
-    package private(set) var hasGap = false
+    package var hasGap: Bool { hasSkipped || awaited != nil }
+    private var hasSkipped = false
 
-    package init(domain: Int, after backup: Int, until moment: Int) {
-        self.domain = domain
-        self.backup = backup
+    /// - Parameters:
+    ///   - domain: the GTID domain whose sequence numbers are the same on all members.
+    ///   - standalone: the backup's last transaction, if its server has become the cluster's first member since.
+    package init(domain: Int, after backup: Int, standalone: Int? = nil, until moment: Int) {
+        last = [domain: backup]
+        if let standalone { last[Self.standaloneDomain] = standalone }
+        self.backup = last
         self.moment = moment
-        last = backup
+        awaited = standalone
     }
 
     package mutating func add(_ log: BinaryLog, named name: String) {
         guard !isOver else { return }
-        if let before = log.before[domain], before > last { hasGap = true }
+        for (domain, before) in log.before {
+            if before > last[domain] ?? .max { hasSkipped = true }
+            see(before, in: domain)
+        }
         for change in log.changes {
             guard change.time < moment else {
                 end = Place(log: name, position: change.position)
                 isOver = true
                 return
             }
-            guard change.domain == domain else { continue }
-            last = max(last, change.number)
-            if first == nil, change.number > backup { first = Place(log: name, position: change.position) }
+            guard let saved = backup[change.domain] else { continue }
+            see(change.number, in: change.domain)
+            last[change.domain] = max(last[change.domain] ?? saved, change.number)
+            if first == nil, change.number > saved { first = Place(log: name, position: change.position) }
         }
         end = Place(log: name, position: log.end)
+    }
+
+    private mutating func see(_ number: Int, in domain: Int) {
+        if domain == Self.standaloneDomain, number >= awaited ?? .max { awaited = nil }
     }
 }
