@@ -34,6 +34,14 @@ import Testing
         return spec
     }
 
+    @Test func `keeps the order in which Docker has its mounts, unless they change`() throws {
+        var document = try StackDocument(Self.text)
+        document.orderMounts(of: "web", like: ["/named", "/other"])
+        #expect(document.volumes(of: "web", in: "site") == ["site_conf", "site_named"])
+        document.orderMounts(of: "web", like: ["/named", "/conf"])
+        #expect(document.volumes(of: "web", in: "site") == ["site_named", "site_conf"])
+    }
+
     @Test func `gets nocopy only where that causes no restart of its own`() throws {
         var document = try StackDocument(Self.text)
         let stack = makeStack(isEdited: false)

@@ -89,6 +89,15 @@ package struct StackDocument: Sendable {
         root["services"]?[service]?["volumes"] = .list(mounts)
     }
 
+    /// Lists a service's mounts in the order of these paths, if it has the same ones. `docker service update` sorts the
+    /// mounts, and Swarm would restart the tasks only to restore their order.
+    package mutating func orderMounts(of service: String, like paths: [String]) {
+        let mounts: [YAMLValue] = root["services"]?[service]?["volumes"]?.items ?? []
+        guard mounts.count > 1, mounts.map(Self.path).sorted() == paths.sorted() else { return }
+        let ordered: [YAMLValue] = paths.unique.flatMap { path in mounts.filter { Self.path(of: $0) == path } }
+        root["services"]?[service]?["volumes"] = .list(ordered)
+    }
+
     /// Returns the full Docker names of the volumes that a service mounts.
     package func volumes(of service: String, in stack: String) -> [String] {
         (root["services"]?[service]?["volumes"]?.items ?? []).filter { $0["type"]?.text == "volume" }.compactMap {

@@ -121,8 +121,12 @@ extension Stack: HostResource {
     private var directory: String { "/run/trivet/deploy-\(name)" }
 
     func deploy(_ document: StackDocument, _ options: [String] = [], report: Reporter) async throws {
-        try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let running = try await Self.docker.services(filters: ["label": ["\(Labels.stack)=\(name)"]])
+        var document = document
+        for service in running {
+            document.orderMounts(of: service.observed(in: name).name, like: service.mounts.compactMap(\.target))
+        }
+        try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let resolution = ImageResolution(images: document.images, of: name, over: running)
         let options = options + ["--resolve-image", resolution.rawValue]
         let deploy = ["stack", "deploy", "--with-registry-auth", "-c", "\(directory)/stack.yaml"] + options + [name]
