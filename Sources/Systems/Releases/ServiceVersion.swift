@@ -50,7 +50,9 @@ package struct ServiceVersion: Sendable, Equatable, Codable {
             parts.append("new build")
         } else {
             let isSameRepository: Bool = before.repository == after.repository
-            parts.append("\(before.version) → \(isSameRepository ? after.version : ImageReference.short(image))")
+            let old: String =
+                isSameRepository ? before.version : ImageReference.short("\(before.repository):\(before.version)")
+            parts.append("\(old) → \(isSameRepository ? after.version : ImageReference.short(image))")
         }
         if old.files != files { parts.append("files") }
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
