@@ -100,6 +100,7 @@ nav:
       - internals/apply.md
       - internals/swarm.md
       - internals/mesh.md
+      - internals/growth.md
       - internals/failover.md
       - internals/releases.md
       - internals/updates.md

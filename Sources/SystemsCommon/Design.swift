@@ -21,6 +21,7 @@ package struct Design: Sendable {
     package var selection = Selection()
     /// The swap of data that this deployment is a step of. Any other unfinished swap keeps its stacks from being deployed.
     package var ownSwap: PendingSwap?
+    package var growth: GrowthTerms?
     /// The warnings about services that are meant to be published but that visitors cannot reach.
     package var ingressWarnings: [Note] = []
     /// The other warnings of `trivet check`, by stack name. A plan shows those of the stacks that change.
@@ -43,6 +44,9 @@ package struct Design: Sendable {
         get { observed.facts }
         set { observed.facts = newValue }
     }
+
+    /// Whether the hosts run Ceph, although the volumes may not have moved there yet.
+    package var runsCeph: Bool { estate.storage.engine == .ceph || growth?.stagesCeph == true }
 
     /// Whether this design is for `trivet deploy`, which deploys a single stack.
     package var isSingleStack: Bool { observed.volumeConfigs != nil }

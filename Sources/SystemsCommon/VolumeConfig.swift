@@ -40,6 +40,8 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
     package var volumes: [String: Entry]
     /// The image registry's storage settings, or nil if it stores nothing on CephFS.
     package var registry: Registry?
+    /// True while a single server grows, and still has all volumes. Their backups then keep their names.
+    package var isOnOneHost: Bool?
 
     package init(
         engine: StorageEngine,

@@ -1,3 +1,4 @@
+import Hosts
 import Planning
 import Testing
 
@@ -54,7 +55,7 @@ extension EndToEnd.Growing {
         try await Labs.down(Labs.four)
     }
 
-    /// Follows the steps in docs/getting-started/three-servers.md.
+    /// The estate file is edited by hand, and names disks and a provider's network.
     @Test func `an estate grows from one server to three, and keeps its databases and volumes`() async throws {
         let lab = try await Labs.up(Labs.four, "--hosts", "3")
         let first = lab.names[0]
@@ -85,16 +86,36 @@ extension EndToEnd.Growing {
 
         let disks = three.replacing(" }\n", with: ", disks: [/dev/vdb] }\n")
         try lab.write("trivet.yaml", "\(disks)\n\(rest)")
-        try await lab.trivet("plan").expect(1).says("docs/getting-started/three-servers.md")
-        try await lab.trivet("host", "shell", first, "--", "docker", "swarm", "leave", "--force").expect(0)
-        let aside = "/srv/volumes-before"
-        try await lab.trivet("host", "shell", first, "--", "mv", "/srv/trivet/volumes", aside).expect(0)
-        try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 500).expect(0)
-        try await lab.trivet("volume", "copy", "notes_files", "--from", "\(first):\(aside)/notes_files").expect(0)
-        try await lab.trivet("apply", "--yes").expect(0)
+        try await lab.trivet("deploy", "notes", "--yes").expect(1).says("cannot be applied in parts")
+        try await lab.trivet("apply", "--yes", timeout: 900).expect(0).says("switch the volumes to Ceph")
+        try await lab.trivet("plan", "--exit-code").expect(0)
         try await lab.on(lab.names[2], "cat /srv/trivet/volumes/notes_files/*; mariadb notes -e 'SELECT n FROM kept'")
             .expect(0).says("a page", "42")
         try await Labs.down(Labs.four)
+    }
+
+    @Test func `WordPress grows to three rented servers through kills and a power cut, and loses no write`()
+        async throws
+    {
+        try await Self.drill("--faults")
+    }
+
+    @Test(.needsReleasedPrograms)
+    func `WordPress grows from a single server of 323c537a, and loses no write`() async throws {
+        try await Self.drill("--released", "\(UnderTest.released ?? "")/trivet-323c537a.deb")
+    }
+
+    private static func drill(_ options: String...) async throws {
+        let environment = ["TRIVET_BINARY": UnderTest.binary]
+        let script = Command(
+            "\(UnderTest.project)/Tests/Drills/growing",
+            options,
+            environment: environment,
+            timeout: 2400
+        )
+        let result = try await Shell.run(script)
+        for line in result.lines { print("drill: \(line)") }
+        result.expect(0).says("0 writes lost", "survived the loss of its first host", "as it was before the growth")
     }
 
     private static func write(_ lab: TestLab, hosts: Int, withDisks: Int? = nil) throws {

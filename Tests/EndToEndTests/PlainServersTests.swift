@@ -194,10 +194,10 @@ extension EndToEnd.PlainServers {
         }
     }
 
-    @Test func `one server grows into the mesh, and keeps its database`() async throws {
+    @Test func `one server grows to two and then to three, and keeps its database`() async throws {
         let lab = try await Labs.up(PlainEstate.name, "--hosts", "3", "--rented")
         let rest = "monitoring: off\ndatabase: { databases: { notes: { password: !secret notes } } }\n"
-        let hosts = lab.hosts.map { "  \($0.host): { ssh: \($0.login), disks: [{ file: 5G }] }\n" }
+
         let one = "hosts: { kestrel: root@\(lab.hosts[0].outside) }\nnetwork: { admin: [\(lab.internet)] }\n"
         try lab.write("trivet.yaml", "estate: plain\n\(one)\(rest)")
         try await lab.trivet("init").expect(0)
@@ -210,11 +210,11 @@ extension EndToEnd.PlainServers {
             input: "CREATE TABLE kept (t TEXT); INSERT INTO kept VALUES ('Grüße')"
         ).expect(0)
 
-        let network = "network: { private: wireguard, admin: [\(lab.internet)] }\n"
-        try lab.write("trivet.yaml", "estate: plain\nhosts:\n\(hosts.joined())\(network)\(rest)")
-        try await lab.trivet("plan").expect(1).says("docs/getting-started/three-servers.md")
-        try await lab.trivet("host", "shell", "kestrel", "--", "docker", "swarm", "leave", "--force").expect(0)
-        try await lab.trivet("host", "shell", "kestrel", "--", "mv", "/srv/trivet/volumes", "/srv/before").expect(0)
+        try await lab.trivet("host", "add", "--yes", lab.hosts[1].login).expect(0).says("added host2")
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(0).says("move the Swarm of kestrel")
+        try await lab.trivet("host", "add", "--yes", lab.hosts[2].login).expect(0).says("added host3")
+        // The hosts share this machine's disk.
+        try lab.write("trivet.yaml", lab.read("trivet.yaml").replacing(/file: \d+G/, with: "file: 5G"))
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
         try await lab.on("osprey", "mariadb notes -e 'SELECT HEX(t) FROM kept'").expect(0).says("4772C3BCC39F65")
     }

@@ -6,7 +6,7 @@ import Testing
 @Suite struct `The estate that init proposes` {
     /// Returns what a rented Debian server with one disk reports, after the given lines, which take precedence. A bar
     /// stands for a tab.
-    private func server(_ number: Int, _ lines: String...) throws -> ServerSurvey {
+    private func server(_ number: Int, _ lines: String..., isLocal: Bool = false) throws -> ServerSurvey {
         let usual = [
             "system|id=debian|release=trixie|name=Debian 13",
             "machine|hostname=debian|processor=amd64|kilobytes=8000000",
@@ -15,7 +15,7 @@ import Testing
             "address|interface=eth0|range=203.0.113.\(number)/32", "route|interface=eth0|range=default",
             "key|text=key\(number)",
         ]
-        let login = try #require(SSHTarget(remote: "root@203.0.113.\(number)"))
+        let login = try #require(isLocal ? SSHTarget.local : SSHTarget(remote: "root@203.0.113.\(number)"))
         return ServerSurvey(login: login, output: (lines + usual).joined(separator: "\n").replacing("|", with: "\t"))
     }
 
@@ -28,6 +28,72 @@ import Testing
         #expect(proposal.obstacles == [])
         let reading = EstateReader.read(proposal.text, file: "trivet.yaml")
         return try #require(reading.value, "\(reading.faults)")
+    }
+
+    /// Returns the estate file after `trivet host add` for the servers that it lacks.
+    private func adding(_ servers: [ServerSurvey], to text: String) throws -> (text: String, estate: Estate) {
+        let present = try #require(EstateReader.read(text, file: "trivet.yaml").value)
+        let proposal = EstateProposal(
+            name: "weather",
+            servers: servers,
+            reached: servers.map(\.attachments),
+            present: present
+        )
+        #expect(proposal.obstacles == [])
+        let edited = try proposal.adding(to: text)
+        let reading = EstateReader.read(edited, file: "trivet.yaml")
+        return (edited, try #require(reading.value, "\(edited)\(reading.faults)"))
+    }
+
+    @Test func `gives a single server the address that it keeps when it grows`() throws {
+        let grown = try adding([server(1, "estate"), server(2), server(3)], to: proposal([try server(1)]).text).estate
+        #expect(grown.hosts.map(\.name) == ["host1", "host2", "host3"])
+        #expect(grown.hosts[0].address == (try estate([server(1)])).hosts[0].address)
+        #expect(grown.storage.engine == .ceph)
+    }
+
+    @Test(arguments: [
+        "hosts:\n  box: root@203.0.113.1 # mine\n\n# the rest\nedge: acme",
+        "hosts:\r\n    box:   # mine\r\n        ssh: 'root@203.0.113.1'\r\n# the rest\r\n",
+        "hosts: { box: \"root@203.0.113.1\" } # mine\n# the rest\n",
+        "hosts: {\n  box: { ssh: root@203.0.113.1, labels: { a: '}' } }, # mine }\n}\n# the rest\nnetwork:\n  open: [25]\n",
+        "# the rest\nhosts:\n  box: local # mine",
+    ])
+    func `adds hosts at the end in any layout, and keeps the comments`(hosts: String) throws {
+        let (text, estate) = try adding(
+            [server(1, "estate", isLocal: hosts.contains("local")), server(2), server(3)],
+            to: "estate: weather\n" + hosts
+        )
+        #expect(estate.hosts.map(\.name) == ["box", "host2", "host3"])
+        #expect(estate.hosts.map(\.fileBytes) == [75 << 30, 75 << 30, 75 << 30])
+        #expect(estate.network.isMesh && estate.network.isAdmin("198.51.100.7"))
+        #expect(text.contains("# mine") && text.contains("# the rest"))
+    }
+
+    @Test func `adds a second, a third and a fourth host one by one`() throws {
+        let servers = try (1...4).map { try server($0, "address|interface=ens10|range=10.0.0.\($0)/24") }
+        var text = proposal([servers[0]]).text
+        var engines: [StorageEngine] = []
+        for count in 2...4 {
+            let grown = try adding(Array(servers.prefix(count)), to: text)
+            #expect(grown.estate.hosts.map(\.endpoint) == (1...count).map { "10.0.0.\($0)" })
+            engines.append(grown.estate.storage.engine)
+            text = grown.text
+        }
+        #expect(engines == [.directory, .ceph, .ceph])
+    }
+
+    @Test func `refuses a server outside the network that the present hosts share`() throws {
+        let text =
+            "estate: weather\nnetwork: { private: 10.0.0.0/24 }\nhosts: { a: { ssh: root@203.0.113.1, address: 10.0.0.1 } }"
+        let present = EstateReader.read(text, file: "trivet.yaml").value
+        let proposal = EstateProposal(
+            name: "weather",
+            servers: [try server(1), try server(2)],
+            reached: [[], []],
+            present: present
+        )
+        #expect(proposal.obstacles.map(\.host) == ["root@203.0.113.2"])
     }
 
     @Test func `has files of one size and a mesh for plain servers`() throws {
@@ -100,9 +166,9 @@ import Testing
         #expect(server.attachments(confirmedBy: "key\taddress=10.0.0.1\ttext=key1").count == 1)
     }
 
-    @Test func `needs neither Ceph nor a network for one server`() throws {
+    @Test func `needs no Ceph for one server`() throws {
         let estate = try estate([server(1, "machine|room=btrfs 1 1")])
-        #expect(estate.hosts[0].fileBytes == nil && !estate.network.isMesh)
+        #expect(estate.hosts[0].fileBytes == nil && estate.storage.engine == .directory)
     }
 
     @Test(arguments: [

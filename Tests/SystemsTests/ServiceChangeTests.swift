@@ -28,6 +28,14 @@ import Testing
         )
     }
 
+    @Test func `only the growth itself starts a service that waits for its volumes on Ceph`() throws {
+        let swap = PendingSwap.growth(of: ["site_data"], stacks: ["site"])
+        var held = Self.paused
+        held.hold = DataHold(swaps: [swap])
+        #expect(throws: Failure.self) { try ServiceChange.resume.command(for: held) }
+        #expect(try ServiceChange.release(swap).command(for: held)?.arguments.contains("--replicas") == true)
+    }
+
     @Test(arguments: [ServiceChange.restart, .scale(3), .move(to: "merlin")])
     func `a paused service is resumed first`(change: ServiceChange) {
         #expect(throws: Failure.self) { try change.command(for: Self.paused) }

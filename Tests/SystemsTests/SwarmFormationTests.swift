@@ -54,7 +54,7 @@ import Testing
         let failure = #expect(throws: Failure.self) {
             try Self.formation.actions(seen: ["a": .member(alone), "b": .inactive, "c": .inactive]).get()
         }
-        #expect(failure?.next?.contains("docs/getting-started/three-servers.md") == true)
+        #expect(failure?.next?.contains("`trivet apply` for the whole estate") == true)
     }
 
     @Test func `a complete Swarm needs no action`() throws {

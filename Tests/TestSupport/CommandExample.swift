@@ -127,6 +127,10 @@ package struct CommandExample: Sendable {
             ]
         ),
         Self(
+            test: "one server grows to two and then to three, and keeps its database",
+            lines: ["host add --yes LOGIN"]
+        ),
+        Self(
             test: "init proposes files and a mesh, and a plan finds a blocked port before anything changes",
             lines: ["lab up --name test-plain --hosts 3 --rented", "init --yes --name plain LOGIN"]
         ),

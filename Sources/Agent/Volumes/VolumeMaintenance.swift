@@ -60,6 +60,7 @@ struct VolumeMaintenance: CancellableService {
         guard let config = try? files.config() else { return }
         let isMine = if config.engine == .directory { true } else { await leader.isLeader() }
         if isMine { await logger.attempt("purging the trash") { try await trash.purge() } }
+        await logger.attempt("deleting the local volumes from before Ceph") { try await trash.purgeLocalFiles() }
     }
 
     /// Applies quotas that were changed or added in the estate file after the volume was created.

@@ -1,6 +1,8 @@
 import AgentAPI
+import Escaping
 import Estate
 import FoundationEssentials
+import Hosts
 import Planning
 import Systems
 import Timeouts
@@ -78,6 +80,21 @@ struct VolumeTrash: Sendable {
         for trash in try await files.trash(within: 30) where trash.isDue(now: now, keepDays: keep) {
             try await files.purge(trash)
             await journal.note(what: JournalEntry.What.volumePurged, subject: trash.name, detail: trash.text)
+        }
+    }
+
+    /// Deletes the local files that this host has kept since its volumes moved to Ceph, when they have expired.
+    func purgeLocalFiles() async throws {
+        let config = try files.config()
+        let parent: String = Paths.directory(of: config.root)
+        guard config.engine == .ceph else { return }
+        for kept in try FileSystem.names(in: parent).compactMap(TrashName.init)
+        where kept.name == "\(Paths.name(of: config.root))-before"
+            && kept.isDue(now: TaskClock.unixTime, keepDays: config.keepRemovedDays)
+        {
+            let path = "\(parent)/\(kept.text)"
+            try await Shell.check(Command("rm", ["-rf", "--one-file-system", "--", path]).whileProgressing)
+            await journal.note(what: JournalEntry.What.volumePurged, subject: kept.name, detail: path)
         }
     }
 

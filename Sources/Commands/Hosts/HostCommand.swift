@@ -7,9 +7,10 @@ import Workspace
 struct HostCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "host",
-        abstract: "Access, drain, reboot, upgrade, install and replace hosts.",
+        abstract: "Add, access, drain, reboot, upgrade, install and replace hosts.",
         subcommands: [
-            Shell.self, HostDrainCommand.self, HostResumeCommand.self, HostRebootCommand.self, HostUpgradeCommand.self,
+            HostAddCommand.self, Shell.self, HostDrainCommand.self, HostResumeCommand.self, HostRebootCommand.self,
+            HostUpgradeCommand.self,
             HostReplaceCommand.self, HostInstallCommand.self, HostWipeCommand.self, HostRotateCommand.self,
         ]
     )

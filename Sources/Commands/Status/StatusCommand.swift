@@ -61,6 +61,7 @@ enum StatusText {
         let notes = warnings.filter { shown.insert($0).inserted }
         parts += notes.map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
         parts += next(status).map { "  next: \($0)" }
+        if status.verdict.well, let way = status.wayToFaultTolerance { parts.append("  \(way)") }
         parts.append("")
         parts.append(Listing.table(status.hosts))
         if Quorum(hosts: status.hosts).isLost, !status.services.isEmpty || !status.routes.isEmpty {
@@ -115,7 +116,9 @@ enum StatusText {
         let holds = status.services.compactMap(\.hold)
         next += Set(holds.map { "\($0.command)    finishes \($0.reason), if it was interrupted" }).sorted()
         next += status.services.compactMap { service in
-            service.hold.map { "trivet service resume \(service.name)    gives up \($0.reason) instead" }
+            // A growth cannot be given up for one service.
+            guard let hold = service.hold, hold.command != "trivet apply" else { return nil }
+            return "trivet service resume \(service.name)    gives up \(hold.reason) instead"
         }
         if let first = short.first?.name ?? status.routes.first(where: { $0.failure != nil })?.service {
             next.append("trivet logs \(first)    shows the service's latest log lines")
@@ -144,7 +147,7 @@ extension ServiceStatus: Listable {
     static let droppableColumns = ["IMAGE"]
     var cells: [String] {
         let state = paused == nil ? outcome ?? "\(running) of \(desired)" : (hold == nil ? "paused" : "held")
-        return ["\(stack)_\(service)", state, ImageReference.short(image), note]
+        return [name, state, ImageReference.short(image), note]
     }
 }
 

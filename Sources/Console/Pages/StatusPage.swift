@@ -1,4 +1,5 @@
 import EngineTypes
+import Escaping
 import Estate
 import FoundationEssentials
 import Platform
@@ -68,7 +69,10 @@ struct StatusPage: Page {
     }
 
     private static func consequence(ofLosing host: String, containers: Int, in status: EstateStatus) -> String {
-        guard status.hosts.count > 1 else { return "If \(host) fails, all services are down until it returns." }
+        guard status.hosts.count > 1 else {
+            let way: String = status.wayToFaultTolerance?.replacingBytes("`", with: "") ?? ""
+            return "If \(host) fails, all services are down until it returns. \(way)"
+        }
         guard status.verdict.mayLoseAHost else { return "If \(host) fails now, it may cause an outage." }
         let pinned = status.pinnedServices(on: host).joined(separator: ", ")
         guard pinned.isEmpty else { return "If \(host) fails, these services are down until it returns: \(pinned)." }

@@ -46,7 +46,7 @@ package struct JobContext: Sendable {
 }
 
 /// Runs `body` and then `cleanup`, even if the job has been stopped.
-func withCleanup<Value>(
+package func withCleanup<Value>(
     _ body: () async throws -> Value,
     cleanup: @escaping @Sendable () async -> Void
 ) async throws -> Value {

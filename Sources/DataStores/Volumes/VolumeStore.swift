@@ -19,7 +19,8 @@ package struct VolumeStore: ReplaceableStore {
     package func inventory(on host: StoreHost, settings: BackupSettings) async -> StoreInventory? {
         guard let names = try? await host.volumes.list(within: 5) else { return nil }
         // Append `@HOST` to the names of local volumes, because several hosts can each have a volume of the same name.
-        let suffix = host.isAlone || host.hasCeph ? "" : "@\(host.name)"
+        let isOnOneHost: Bool = host.isAlone || (try? host.volumes.config())?.isOnOneHost == true
+        let suffix = isOnOneHost || host.hasCeph ? "" : "@\(host.name)"
         return StoreInventory(
             items: names.filter { !settings.without.contains($0) }.map { BackupItem(kind, $0 + suffix) }
         )

@@ -12,7 +12,7 @@ extension EstateValidator {
             if host.server != nil {
                 written.ssh.fault(
                     "a cloud server cannot join a WireGuard mesh, because it gets the cloud's private network",
-                    "order the server yourself, and give the host its `ssh` login. Only a new estate can switch to a range such as `private: 10.0.0.0/24`"
+                    "order the server yourself, and give the host its `ssh` login. Only an estate of one host can switch to a range such as `private: 10.0.0.0/24`"
                 )
             } else if let inside = outerAddresses(of: host).first(where: range.contains) {
                 written.cursor.fault(

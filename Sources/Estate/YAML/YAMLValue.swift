@@ -34,6 +34,13 @@ package indirect enum YAMLValue: Sendable, Hashable {
 
     package static func secret(named name: String) -> YAMLValue { .tagged(.secret, .text(name)) }
 
+    /// A login, address or size, which the estate file reads as text without quotes.
+    package static func plain(_ text: String) -> YAMLValue {
+        let isSafe: Bool = text.utf8.allSatisfy { Names.isAlphanumeric($0) || "@._-/:".utf8.contains($0) }
+        let ends: [UInt8] = [text.utf8.first, text.utf8.last].compactMap { $0 }
+        return isSafe && ends.allSatisfy(Names.isAlphanumeric) ? .number(text) : .text(text)
+    }
+
     package static func texts(_ texts: [String]) -> YAMLValue { .list(texts.map(YAMLValue.text)) }
 
     /// Creates a mapping of strings, sorted by key.

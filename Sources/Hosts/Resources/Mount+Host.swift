@@ -54,7 +54,7 @@ extension Mount: BatchObservedResource {
 
     /// Returns the type of the file system mounted at `path`. It reads only `mountinfo`, so a hung mount cannot block
     /// it.
-    static func mounted(at path: String) -> String? {
+    package static func mounted(at path: String) -> String? {
         let lines = (HostFile.text("/proc/self/mountinfo") ?? "").split(separator: "\n")
         let own = lines.last { line in
             let words = line.split(separator: " ")
@@ -84,7 +84,7 @@ extension Mount: BatchObservedResource {
                 .refused,
                 "\(path) is not empty: \(strangers.prefix(5).joined(separator: ", "))",
                 next:
-                    "move its contents elsewhere (run `chattr -i \(path)` first if that is denied), then run `trivet apply` again. To migrate local volumes to Ceph, see docs/getting-started/three-servers.md"
+                    "move its contents elsewhere (run `chattr -i \(path)` first if that is denied), then run `trivet apply` again"
             )
         }
         try HostFile.makeDirectory(path)
@@ -96,7 +96,7 @@ extension Mount: BatchObservedResource {
         }
     }
 
-    static func retire(_ path: String) async throws {
+    package static func retire(_ path: String) async throws {
         _ = try await Shell.run(Command("systemctl", ["disable", "--now", "-q", unit], timeout: 120))
         try HostFile.remove(unitPath)
         try await Systemd.reload()

@@ -1,4 +1,5 @@
 import Escaping
+import Estate
 import FoundationEssentials
 import Planning
 
@@ -38,9 +39,10 @@ enum FactFinder {
         facts.hasOldServerLink = try FileSystem.names(in: "/etc/systemd/system").contains {
             $0.hasPrefix("trivet-moving-")
         }
-        facts.identity = HostFile.read(Facts.Identity.path).flatMap {
-            try? JSONDecoder().decode(Facts.Identity.self, from: Data($0))
-        }
+        facts.swarmAddress = SwarmStateFile.address
+        facts.storageEngine = decoded(StorageSettings.self, at: "/etc/trivet/volumes.json")?.engine
+        facts.growth = decoded(GrowthRecord.self, at: GrowthRecord.path)
+        facts.identity = decoded(Facts.Identity.self, at: Facts.Identity.path)
         facts.cephMonitors = ((try? FileSystem.names(in: "/var/lib/ceph/mon")) ?? []).map {
             String($0.trimmingPrefix("ceph-"))
         }
@@ -125,4 +127,12 @@ enum FactFinder {
         let line = (HostFile.text("/proc/meminfo") ?? "").split(whereSeparator: \.isNewline).first
         return line?.split(separator: " ").dropFirst().first.flatMap { Int($0) }.map { $0 * 1024 } ?? 0
     }
+}
+
+private struct StorageSettings: Decodable {
+    var engine: StorageEngine
+}
+
+private func decoded<Value: Decodable>(_ type: Value.Type, at path: String) -> Value? {
+    HostFile.read(path).flatMap { try? JSONDecoder().decode(type, from: Data($0)) }
 }

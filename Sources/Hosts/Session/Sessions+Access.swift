@@ -8,6 +8,10 @@ extension Sessions: HostAccess {
     /// The agents' settings add the hosts that the command has not selected, and those that have just left the estate.
     package var roster: Docker.Roster {
         var addresses = Dictionary((open.map(\.host) + absent).map { ($0.name, $0.address) }) { first, _ in first }
+        // A single server's Swarm keeps its address until the estate grows.
+        for session in open where session.facts?.identity?.peers.isEmpty == true {
+            if let address = session.facts?.swarmAddress, !address.isEmpty { addresses[session.host.name] = address }
+        }
         for peer in open.flatMap({ $0.facts?.identity?.peers ?? [] })
         where addresses[peer.name] == nil && !addresses.values.contains(peer.address) {
             addresses[peer.name] = peer.address

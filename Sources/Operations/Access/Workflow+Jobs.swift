@@ -65,7 +65,7 @@ extension Workflow {
         return try output.reply(from: host.name, ifLost: lost)
     }
 
-    private func remote(_ job: Command, on host: Host) -> Command {
+    func remote(_ job: Command, on host: Host) -> Command {
         // `setsid` protects the job from a Ctrl-C on the host itself.
         let script = "exec env \(TimeoutFactor.variable)=\(TimeoutFactor.current) setsid --wait \(job)"
         return workspace.connector.command(for: host, script: script)

@@ -21,10 +21,15 @@ struct ApplyRun: Workflow {
     /// Inspects the plan before it is shown, and throws to reject it.
     var review: @Sendable (Plan) throws -> Void = { _ in }
 
+    /// Adds the steps of a larger workflow to the plan that the operator reads.
+    var complete: @Sendable (inout Plan) async -> Void = { _ in }
+    /// Whether the operator has already read a plan that includes this one.
+    var isAnnounced = false
+
     func perform(what: String) async throws {
         if dialogue.assumeYes { try await lock(sessions, for: what) }
         var (survey, standing) = try await makeSurvey()
-        if !isStepOfSwap { say(dialogue.text(of: survey.plan, full: false)) }
+        if !isStepOfSwap, !isAnnounced { say(dialogue.text(of: survey.plan, full: false)) }
         guard survey.plan.obstacles.isEmpty else { throw Failures(all: survey.plan.obstacles + survey.plan.unseen) }
         guard !survey.plan.isEmpty else {
             try await recordEmptyPlan(survey.plan, what: what, standing)
@@ -53,7 +58,8 @@ struct ApplyRun: Workflow {
         await note(survey, what: what, failures: failures)
         guard failures.isEmpty, survey.plan.unseen.isEmpty else { throw Failures(all: failures + survey.plan.unseen) }
         guard !isStepOfSwap else { return }
-        say(shortcomings.isEmpty ? "Done." : "The plan is applied, but visitors cannot use everything yet:")
+        if shortcomings.isEmpty, !isAnnounced { say("Done.") }
+        if !shortcomings.isEmpty { say("The plan is applied, but visitors cannot use everything yet:") }
         for line in shortcomings { say("  \(line)") }
         await showOperatorLinks()
     }
@@ -82,12 +88,23 @@ struct ApplyRun: Workflow {
     }
 
     /// Shows the plan and throws if it cannot be applied in full, for a workflow that applies it later.
-    func preview() async throws {
+    func preview() async throws { _ = try await showPlan() }
+
+    /// Asks the operator to agree to a plan that is applied in several parts, and records what it adds.
+    func confirm(what: String) async throws {
+        let (plan, standing) = try await showPlan()
+        try ask()
+        try await lock(sessions, for: what)
+        await checkouts.record(plan, of: what, standing, on: sessions) { false }
+    }
+
+    private func showPlan() async throws -> (Plan, CheckoutStanding) {
         let (survey, standing) = try await makeSurvey()
         say(dialogue.text(of: survey.plan, full: false))
         let failures = survey.plan.obstacles + survey.plan.unseen
         guard failures.isEmpty else { throw Failures(all: failures) }
         if !allowsRemovals { try checkouts.confirmRemovals(in: survey.plan, standing) }
+        return (survey.plan, standing)
     }
 
     /// Whether a larger workflow has shown the plan, and keeps the stack's services stopped.
@@ -102,6 +119,7 @@ struct ApplyRun: Workflow {
         let builder = StackBuilder(context: context, design: intent)
         intent.services.buildImage = { try await builder.build($0, within: $1) }
         var survey = try await Survey.make(intent, hosts: hosts, leaderTimeout: .seconds(60))
+        await complete(&survey.plan)
         try review(survey.plan)
         let standing = try await reading
         survey.plan = standing.annotating(survey.plan)

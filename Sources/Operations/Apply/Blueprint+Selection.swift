@@ -38,6 +38,19 @@ extension Blueprint {
         stages[last] = .hosts(all)
     }
 
+    /// Keeps only the part that one step of a growth applies.
+    mutating func narrow(to scope: GrowthTerms.Scope) {
+        stages = stages.map { (stage: Stage) -> Stage in
+            switch (scope, stage) {
+            case (.forecast, _), (.everything, _): stage
+            case (.packages, .hosts(let all)):
+                .hosts(all.mapValues { $0.filter { $0.resource.id.kind == Packages.kind } })
+            case (.takeovers, .step(_, let step)) where (step as? VolumeTakeover)?.timing == .first: stage
+            default: .hosts([:])
+            }
+        }
+    }
+
     var steps: [any ClusterStep] {
         stages.compactMap { stage in if case .step(_, let step) = stage { step } else { nil } }
     }

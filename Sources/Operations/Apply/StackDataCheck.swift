@@ -39,7 +39,9 @@ struct StackDataCheck {
         do {
             let swarm = SwarmManager(manager, of: hosts)
             let services = try await swarm.services()
-            let swaps = PendingSwap.all(among: services).filter { design.ownSwap?.finishes($0) != true }
+            let swaps = PendingSwap.all(among: services).filter { swap in
+                design.ownSwap?.finishes(swap) != true && (design.growth == nil || swap.operation != .growth)
+            }
             let renames = VolumeRenames(design: design, services: services)
             let needsVolumes = !swaps.isEmpty || !stacks.flatMap(renames.unmountedVolumes).isEmpty
             let present = needsVolumes ? try? await hosts.ask(VolumesAPI.estate) : nil

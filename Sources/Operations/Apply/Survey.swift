@@ -27,10 +27,10 @@ package struct Survey: Sendable {
         let known = hosts.reachable.compactMap { host in hosts.facts(of: host).map { (host, $0) } }
         var seen = intent
         seen.observed.facts = Dictionary(uniqueKeysWithValues: known)
-        let renames = HostRenames(seen).obstacles
-        guard renames.isEmpty else {
-            // Return only the errors about renaming, because any planned step or advice would use the wrong names.
-            let plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures, obstacles: renames)
+        let refusals: [Failure] = HostRenames(seen).obstacles + Growth.obstacles(to: seen)
+        guard refusals.isEmpty else {
+            // Return only these errors, because any planned step or advice would rest on wrong names or storage.
+            let plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures, obstacles: refusals)
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
         seen.stacks = SecurityOptionCheck.stacks(fitting: seen)
@@ -44,6 +44,7 @@ package struct Survey: Sendable {
         let full = AllSystems.blueprint(design)
         var blueprint = full.selecting(intent.selection)
         blueprint.retire(from: hosts, full: full, selection: intent.selection)
+        blueprint.narrow(to: intent.growth?.scope ?? .everything)
         var plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures)
         let selected = blueprint
         async let releases = ReleaseNotices.read(for: design, hosts)
@@ -57,8 +58,7 @@ package struct Survey: Sendable {
         }
         let hostFailures = plan.unseen.count
         await addStacks(try await stacks, in: design, to: &plan, &blueprint, hosts)
-        let skipsStacks = plan.unseen.count > hostFailures
-        add(await outlooks, to: &plan, skipsStacks: skipsStacks)
+        add(await outlooks, to: &plan, skipsStacks: plan.unseen.count > hostFailures)
         await addObstaclesAndWarnings(to: &plan, blueprint, in: design, hosts)
         let notices: [String] = await releases.warnings(about: plan)
         if !notices.isEmpty { plan.warnings = notices + (plan.warnings ?? []) }

@@ -1,5 +1,6 @@
 package import Estate
 package import Planning
+import Platform
 package import Systems
 import Workspace
 
@@ -34,7 +35,9 @@ package struct EstateChange: Workflow {
         return try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
             let (design, note) = await leavingOutWaitingStacks(intent, on: hosts)
             async let standing = CheckoutGuard(context: context, intent: design).standing(on: hosts)
-            var plan = try await Survey.make(design, hosts: hosts).plan
+            let growth = Growth(design, on: hosts)
+            var plan = try await Survey.make(growth?.forecast ?? design, hosts: hosts).plan
+            if let growth { await GrowthSurvey(growth, hosts: hosts).complete(&plan) }
             if let note { plan.warnings = (plan.warnings ?? []) + [note] }
             return Preview(plan: try await standing.annotating(plan), ingressWarnings: intent.ingressWarnings)
         }
@@ -49,21 +52,53 @@ package struct EstateChange: Workflow {
         let first = try await workspace.intent(selection)
         let isAgreed = try await provisionServers(of: first.estate)
         let intent = try await completed(first)
-        let waitingNote: String? = try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
-            let (design, note) = await leavingOutWaitingStacks(intent, on: hosts)
-            try await ApplyRun(
-                context: isAgreed ? context.agreed : context,
+        let run: Run = { design, hosts in
+            let asking: OperationContext = isAgreed ? context.agreed : context
+            return ApplyRun(
+                context: asking,
                 intent: design,
                 sessions: hosts,
                 timeout: timeout,
                 allowsRemovals: allowsRemovals
-            ).perform(what: "trivet apply")
-            return note
+            )
+        }
+        var outcome = try await begin(intent, run, mayResume: true)
+        if case .interrupted(let growth) = outcome {
+            try await GrowthRunner(growth, in: context.agreed, timeout: timeout).resumeServing()
+            outcome = try await begin(intent, run, mayResume: false)
+        }
+        if case .confirmed(let growth) = outcome {
+            try await GrowthRunner(growth, in: context.agreed, timeout: timeout).run()
         }
         workspace.report(intent.ingressWarnings)
-        if let waitingNote { return say(waitingNote) }
+        if case .applied(let waitingNote?) = outcome { return say(waitingNote) }
         guard selection.hasEstate, selection.has(StacksSystem.name) else { return }
         workspace.removeRecoveryLists(keepingImages: intent.stacks.contains { $0.lacksSourceCode == true })
+    }
+
+    private typealias Run = @Sendable (Design, any OpenHosts) -> ApplyRun
+
+    /// A growth is returned, because its steps open their own connections.
+    private enum Outcome {
+        case applied(waitingNote: String?)
+        case confirmed(Growth)
+        /// The services may still be stopped. They must not wait for the prompt, or for a new host that has failed.
+        case interrupted(Growth)
+    }
+
+    private func begin(_ intent: Design, _ makeRun: Run, mayResume: Bool) async throws -> Outcome {
+        try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
+            let (design, note) = await leavingOutWaitingStacks(intent, on: hosts)
+            guard let growth = Growth(design, on: hosts) else {
+                try await makeRun(design, hosts).perform(what: GrowthWork.command)
+                return .applied(waitingNote: note)
+            }
+            if mayResume, growth.record.revision > 0 { return .interrupted(growth) }
+            var run = makeRun(growth.forecast, hosts)
+            run.complete = { await GrowthSurvey(growth, hosts: hosts).complete(&$0) }
+            try await run.confirm(what: GrowthWork.command)
+            return .confirmed(growth)
+        }
     }
 
     /// Skips the stacks while they wait for the data of a recovery, because a restore needs the rest of the estate.

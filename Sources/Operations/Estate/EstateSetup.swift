@@ -62,13 +62,14 @@ package struct EstateSetup {
             throw Failure(
                 .invalid,
                 "\(namedFile ?? file) exists already",
-                next: "add the servers under its `hosts:`, or run this command in an empty directory"
+                next: "add the servers with `trivet host add`, or run this command in an empty directory"
             )
         }
         let estate = name ?? defaultName(directory)
         let faults = EstateReader.read(Self.template(name: estate), file: "trivet.yaml").faults
         guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
         let proposal = try await ServerInspection(directory: directory, dialogue: dialogue).propose(estate, on: logins)
+        guard proposal.obstacles.isEmpty else { throw Failures(all: proposal.obstacles) }
         try write(proposal.text, to: file)
         made("trivet.yaml for \(proposal.hostNames.joined(separator: ", "))")
         for choice in proposal.choices { dialogue.say("    \(choice)") }

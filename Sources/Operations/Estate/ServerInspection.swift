@@ -11,11 +11,13 @@ struct ServerInspection: Sendable {
     let dialogue: any Dialogue
     var programs: any Programs = LocalPrograms()
 
-    /// - Throws: ``Failures`` with every server that cannot be reached or used.
-    func propose(_ estate: String, on logins: [String]) async throws -> EstateProposal {
-        let hosts = try Self.hosts(logins)
+    /// - Parameter present: the estate that gets the servers. Its hosts are inspected too.
+    /// - Throws: ``Failures`` with every server that cannot be reached.
+    func propose(_ estate: String, on logins: [String], present: Estate? = nil) async throws -> EstateProposal {
+        let new = try Self.hosts(logins)
+        let hosts: [Host] = (present?.hosts ?? []) + new
         let known = KnownHosts(directory: directory)
-        for offer in try await each(hosts, known.scan) { try known.pin(offer, asking: dialogue) }
+        for offer in try await each(new, known.scan) { try known.pin(offer, asking: dialogue) }
         dialogue.say("inspecting \(logins.joined(separator: ", "))")
         let servers = try await each(hosts, survey)
         // Each server is looked for by the one before it.
@@ -24,9 +26,7 @@ struct ServerInspection: Sendable {
             guard hosts.count > 1, servers.allSatisfy({ !$0.attachments.isEmpty }) else { return [] }
             return server.attachments(confirmedBy: try await run(server.searchScript, as: searcher.login))
         }
-        let proposal = EstateProposal(name: estate, servers: servers, reached: reached)
-        guard proposal.obstacles.isEmpty else { throw Failures(all: proposal.obstacles) }
-        return proposal
+        return EstateProposal(name: estate, servers: servers, reached: reached, present: present)
     }
 
     private static func hosts(_ logins: [String]) throws -> [Host] {

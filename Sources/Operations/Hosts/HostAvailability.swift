@@ -1,5 +1,6 @@
 import Estate
 import Planning
+import Platform
 import Systems
 import Workspace
 
@@ -34,6 +35,12 @@ package struct HostAvailability: Workflow {
     package func resume() async throws {
         let hasCeph = try workspace.estate().storage.engine == .ceph
         try await change(workspace.estate().chosen(name).name, by: "trivet host resume") { sessions in
+            if let growth = GrowthRecord.newest(on: sessions), growth.stage != .start, hasCeph,
+                !growth.formerHosts.contains(name)
+            {
+                let what = "\(name) accepts no services until the estate has grown, because it may lack their files"
+                throw Failure(.refused, what, next: "run `trivet apply`, which finishes the growth")
+            }
             let drainer = try await HostDrainer.find(name, among: sessions)
             let isRebooting = try await drainer.isRebooting()
             guard drainer.isDrained || isRebooting else {

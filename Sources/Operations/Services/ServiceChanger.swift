@@ -58,7 +58,7 @@ package struct ServiceChanger: Sendable {
         stopping: @Sendable () -> Bool = { false }
     ) async throws -> ServiceChange.Service {
         let service = try await service(name)
-        guard let command = try change.command(for: service, among: nodes) else { return service }
+        guard try change.command(for: service, among: nodes) != nil else { return service }
         if case .move(let host) = change,
             let group = VolumeGroup.containing(service.name, among: try await manager.services())
         {
@@ -68,21 +68,26 @@ package struct ServiceChanger: Sendable {
         let rollOut = RollOut(change, of: service.name)
         let follower = await RollOutFollower.begin(rollOut, on: manager.host, of: hosts, time: time)
         guard !stopping() else { throw Failure(.interrupted, "\(service.name) was not changed") }
-        let result = try await send(command, change, on: service.name)
-        guard result.succeeded else {
-            throw Failure(
-                .refused,
-                "\(service.name) was not changed",
-                host: manager.host,
-                words: Failure.tail(result.errors.isEmpty ? result.output : result.errors),
-                next: "trivet status"
-            )
-        }
+        try await begin(change, on: service)
         let failure = await follower.follow(timeout: timeout, stopping: stopping, report: report)
         // If this cleanup request fails, the host cleans up by itself.
         if let end = change.end(for: service, among: nodes) { _ = try? await manager.change(end) }
         if let failure { throw failure }
         return service
+    }
+
+    /// Changes a service without waiting for its tasks.
+    func begin(_ change: ServiceChange, on service: ServiceChange.Service) async throws {
+        guard let command = try change.command(for: service, among: nodes) else { return }
+        let result = try await send(command, change, on: service.name)
+        guard !result.succeeded else { return }
+        throw Failure(
+            .refused,
+            "\(service.name) was not changed",
+            host: manager.host,
+            words: Failure.tail(result.errors.isEmpty ? result.output : result.errors),
+            next: "trivet status"
+        )
     }
 
     private func move(_ group: VolumeGroup, to host: String, within timeout: Duration, stopping: @Sendable () -> Bool)
@@ -118,4 +123,6 @@ package struct ServiceChanger: Sendable {
     var fileMover: FileMover { FileMover(hosts: hosts, manager: manager, time: time, report: report) }
 
     func services() async throws -> [Docker.Service] { try await manager.services() }
+    func snapshot() async throws -> SwarmSnapshot { try await manager.snapshot() }
+    func move(by command: Command, next: String) async throws { try await manager.move(by: command, next: next) }
 }

@@ -79,10 +79,9 @@ struct ServiceHold: Sendable {
             }
             guard !access.isStopping() else { throw interruption }
             access.say("\(service.name) is stopped; if this is interrupted, `\(swap.command)` finishes it")
-            try await changer.perform(.hold(swap), on: service.name, within: timeout)
+            try await changer.begin(.hold(swap), on: service)
         }
-        // Wait for tasks to end once more: a job may have started meanwhile, and tasks that an interrupted command
-        // stopped may still be shutting down.
+        // The services shut down together. A job may also have started meanwhile.
         try await awaitEndOfTasks(via: access) { names.contains($0.spec.name) || isJobOnData($0, in: access.estate) }
     }
 

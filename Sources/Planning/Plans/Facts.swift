@@ -1,3 +1,5 @@
+package import Estate
+
 /// Facts about a host, such as its Debian release and network interfaces. They are gathered when the session opens.
 package struct Facts: Sendable, Equatable, Codable {
     package struct Interface: Sendable, Equatable, Codable {
@@ -42,6 +44,7 @@ package struct Facts: Sendable, Equatable, Codable {
 
         package var estate: String
         package var host: String
+        package var address: String?
         package var peers: [Peer]
 
         package static let path = "/etc/trivet/agent.json"
@@ -95,6 +98,11 @@ package struct Facts: Sendable, Equatable, Codable {
     package var kernelHasAppArmor = false
     /// Whether `trivet move` keeps an SSH link from this host to a server that is being migrated.
     package var hasOldServerLink = false
+    /// The address that the host advertises in its Swarm, or nil if it is in none.
+    package var swarmAddress: String?
+    /// Where the host keeps its volumes now, or nil if it has never been set up.
+    package var storageEngine: StorageEngine?
+    package var growth: GrowthRecord?
     /// The template from which cloud-init may rewrite `/etc/hosts` at each boot, or nil if the host has none.
     package var hostsTemplate: String?
 

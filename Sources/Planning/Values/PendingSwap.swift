@@ -16,6 +16,8 @@ package struct PendingSwap: Sendable, Hashable {
         case stackRestore(stamp: String)
         /// The move of a database between a stack's container and the estate's server.
         case move(MoveDirection)
+        /// The move of all volumes from local directories to Ceph.
+        case growth
     }
 
     /// The JSON in a service's label. Agents of earlier versions read it, so it knows only two kinds.
@@ -34,6 +36,7 @@ package struct PendingSwap: Sendable, Hashable {
         var stamp: String?
         var move: MoveDirection?
         var release: Int?
+        var isGrowth: Bool?
     }
 
     package let operation: Operation
@@ -53,7 +56,9 @@ package struct PendingSwap: Sendable, Hashable {
         let name: String = stored.name ?? "SERVICE"
         let rollback: String = stored.release.map { "rollback \(name) --to \($0)" } ?? "update rollback \(name)"
         command = stored.restoreCommand ?? "trivet \(rollback) --with-data"
-        if let direction = stored.move {
+        if stored.isGrowth == true {
+            operation = .growth
+        } else if let direction = stored.move {
             operation = .move(direction)
         } else if let stamp = stored.stamp {
             operation = .stackRestore(stamp: stamp)
@@ -102,6 +107,13 @@ package struct PendingSwap: Sendable, Hashable {
     {
         let name = "the data of \(service)"
         let stored = Stored(kind: .rollback, name: name, stacks: [stack], restoreCommand: command, move: direction)
+        return PendingSwap(decoding: stored)
+    }
+
+    package static func growth(of volumes: [String], stacks: [String]) -> PendingSwap {
+        var stored = record(of: "the volumes to Ceph", items: volumes.map { BackupItem(.volume, $0) }, stacks: stacks)
+        stored.restoreCommand = "trivet apply"
+        stored.isGrowth = true
         return PendingSwap(decoding: stored)
     }
 
@@ -158,7 +170,7 @@ extension PendingSwap {
             case .replacement: "replacement"
             case .rollback: "rollback"
             case .dumpRestore, .stackRestore: "restore"
-            case .move: "move"
+            case .move, .growth: "move"
             }
         return "the \(noun) of \(name ?? "an update")"
     }
@@ -170,6 +182,7 @@ extension PendingSwap {
         case .rollback, .stackRestore: "its databases and volumes may be from different times"
         case .dumpRestore: "its data may be incomplete"
         case .move: "its database may not have arrived"
+        case .growth: "some hosts may not have the volumes"
         }
     }
 
@@ -192,6 +205,7 @@ extension PendingSwap {
         guard !finishes(other) else { return false }
         switch operation {
         case .replacement: return false
+        case .growth: return true
         case .rollback, .dumpRestore, .move: return sharesData(with: other)
         case .stackRestore: return sharesData(with: other) || other.stacks.contains { $0 == stacks.first }
         }

@@ -1,37 +1,56 @@
 import Escaping
-import Estate
+package import Estate
 package import Planning
 import Systems
 
-/// Chooses the names, disks and network of a new estate, and renders its estate file.
+/// Chooses the names, disks and network of a new estate or of new hosts, and renders a new estate's file.
 package struct EstateProposal {
     /// The host names that providers give to every server.
     private static let genericNames = ["debian", "localhost", "vps", "server", "ubuntu"]
 
     private let name: String
-    private let servers: [ServerSurvey]
+    /// The servers, beginning with those of ``present``.
+    let servers: [ServerSurvey]
     /// The private network that all servers share, with each one's address in it.
     private let shared: [ServerSurvey.Attachment]?
+    /// The estate that gets the servers, or nil for a new one.
+    let present: Estate?
+    /// Whether the estate file insists on local volumes.
+    package var keepsLocalVolumes = false
 
     /// - Parameter reached: for each server, the private networks in which another server has reached it.
-    package init(name: String, servers: [ServerSurvey], reached: [[ServerSurvey.Attachment]]) {
+    package init(name: String, servers: [ServerSurvey], reached: [[ServerSurvey.Attachment]], present: Estate? = nil) {
         self.name = name
         self.servers = servers
+        self.present = present
         shared = (reached.first ?? []).lazy.filter { !$0.range.contains(Network().service) }
             .map { candidate in reached.compactMap { own in own.first { $0.range == candidate.range } } }
             .first { $0.count == servers.count }
     }
 
+    var oldHosts: [Host] { present?.hosts ?? [] }
+
     package var hostNames: [String] {
-        let own = servers.map(\.hostname)
+        let old: [String] = oldHosts.map(\.name)
+        let own: [String] = servers.dropFirst(old.count).map(\.hostname)
         let areUsable =
-            Set(own).count == own.count && own.allSatisfy { Names.isLabel($0) && !Self.genericNames.contains($0) }
-        return areUsable ? own : own.indices.map { "host\($0 + 1)" }
+            Set(old + own).count == servers.count
+            && own.allSatisfy { Names.isLabel($0) && !Self.genericNames.contains($0) }
+        let numbered = (old.count + 1...2 * servers.count + 1).map { "host\($0)" }.filter { !old.contains($0) }
+        return old + (areUsable ? own : Array(numbered.prefix(own.count)))
     }
 
     package var publicAddresses: [String] { servers.compactMap(\.publicAddress) }
 
-    private var needsCeph: Bool { servers.count >= StorageEngine.minimumHosts }
+    /// Whether these servers are the first to be enough for Ceph.
+    var needsCeph: Bool {
+        servers.count >= StorageEngine.minimumHosts && oldHosts.count < StorageEngine.minimumHosts && !keepsLocalVolumes
+    }
+
+    /// Whether a server has to give Ceph some space.
+    private func needsDisks(_ index: Int) -> Bool {
+        needsCeph && (index >= oldHosts.count || oldHosts[index].disks.isEmpty)
+    }
 
     /// The reasons why these servers cannot form an estate.
     package var obstacles: [Failure] {
@@ -41,12 +60,15 @@ package struct EstateProposal {
             "the servers have different processors: \(processors.joined(separator: " and "))",
             next: "use one kind of processor, so that every container can run on every host"
         )
-        let own = servers.indices.compactMap { obstacle(of: $0)?.on("\(servers[$0].login)") }
+        let own = servers.indices.compactMap {
+            (obstacle(of: $0) ?? networkObstacle(of: $0) ?? diskObstacle(of: $0))?.on("\(servers[$0].login)")
+        }
         return own + (own.isEmpty && processors.count > 1 ? [mixed] : [])
     }
 
     private func obstacle(of index: Int) -> Failure? {
         let server = servers[index]
+        guard index >= oldHosts.count else { return nil }
         guard server.isSupported else {
             let system = server.systemName.isEmpty ? "an unknown system" : server.systemName
             return Failure(
@@ -74,7 +96,21 @@ package struct EstateProposal {
         }) {
             return Failure(.invalid, "this is the same server as \(twin.login)", next: "name each server once")
         }
-        guard needsCeph, server.emptyDevices.isEmpty, Self.fileBytes(on: server) == nil else { return nil }
+        return nil
+    }
+
+    private func networkObstacle(of index: Int) -> Failure? {
+        guard let key = addressKey, privateAddress(of: index) == nil, index >= oldHosts.count else { return nil }
+        return Failure(
+            .invalid,
+            "the server has no address in the private network that the other hosts have as their `\(key)`",
+            next: "attach it to that network at your provider"
+        )
+    }
+
+    private func diskObstacle(of index: Int) -> Failure? {
+        let server = servers[index]
+        guard needsDisks(index), server.emptyDevices.isEmpty, Self.fileBytes(on: server) == nil else { return nil }
         let reason =
             server.room?.writesInPlace == true
             ? "has only \(ByteCount.text(server.room?.freeBytes ?? 0)) free" : "has neither ext4 nor XFS"
@@ -97,6 +133,34 @@ package struct EstateProposal {
     /// The size of all files. Ceph keeps a copy on each of three hosts, so a larger file on one of them is of no use.
     private var fileBytes: Int { servers.filter(\.emptyDevices.isEmpty).compactMap(Self.fileBytes).min() ?? 0 }
 
+    /// The key under which the hosts have their addresses in a provider's private network, or nil if they use none.
+    private var addressKey: String? {
+        if let network = present?.network, network.privateRange != nil, !network.isMesh { return "address" }
+        let hasEndpoints: Bool = oldHosts.contains { $0.endpoint != nil }
+        return hasEndpoints || (oldHosts.count < 2 && servers.count > 1 && shared != nil) ? "endpoint" : nil
+    }
+
+    private func privateAddress(of index: Int) -> String? {
+        if addressKey == "address" {
+            return servers[index].addresses.first { present?.network.privateRange?.contains($0) == true }
+        }
+        guard let endpoint = oldHosts.first?.endpoint else { return shared?[index].address }
+        return servers[index].attachments.first { $0.range.contains(endpoint) }?.address
+    }
+
+    /// The entries of a host in the estate file.
+    func fields(of index: Int) -> [YAMLValue.Entry] {
+        let server = servers[index]
+        var host = YAMLValue.mapping([.init(key: "ssh", value: .plain(server.login.description))])
+        if let key = addressKey { host[key] = privateAddress(of: index).map(YAMLValue.plain) }
+        if let address = server.publicAddress, address != server.loginAddress { host["public"] = .plain(address) }
+        let file = YAMLValue.mapping([.init(key: "file", value: .plain("\(fileBytes >> 30)G"))])
+        if needsDisks(index) {
+            host["disks"] = server.emptyDevices.isEmpty ? .list([file]) : .texts(server.emptyDevices.map(\.path))
+        }
+        return host.entries
+    }
+
     /// The operator's addresses, as entries of `network.admin`. Most clients change the second half of an IPv6 address.
     private var admin: [String] {
         let entries = servers.compactMap(\.client).compactMap { client in
@@ -110,12 +174,15 @@ package struct EstateProposal {
 extension EstateProposal {
     /// One line for each choice.
     package var choices: [String] {
-        storageChoices + skippedDisks + [networkChoice, Self.sshChoice, Self.edgeChoice].compactMap(\.self) + warnings
+        let defaults: [String] = present == nil ? [Self.sshChoice, Self.edgeChoice] : []
+        return storageChoices + skippedDisks + [networkChoice].compactMap(\.self) + defaults + warnings
     }
 
     private var skippedDisks: [String] {
-        let lines = zip(hostNames, servers).flatMap { host, server in
-            let unused = needsCeph ? [] : server.emptyDevices.map { "\($0.path), which only Ceph could use" }
+        let lines = zip(hostNames, servers).dropFirst(needsCeph ? 0 : oldHosts.count).flatMap { host, server in
+            let reason =
+                present?.storage.engine == .ceph ? "Ceph uses once you list it under `disks`" : "only Ceph could use"
+            let unused = needsCeph ? [] : server.emptyDevices.map { "\($0.path), which \(reason)" }
             return (server.skippedDisks + unused).map { "\(host) skips \($0)." }
         }
         guard needsCeph, servers.contains(where: \.skipsUsedDisk) else { return lines }
@@ -125,8 +192,14 @@ extension EstateProposal {
     }
 
     private var storageChoices: [String] {
-        guard needsCeph else { return ["Volumes are local directories, because failover needs three servers."] }
-        return zip(hostNames, servers).map { host, server in
+        guard present?.storage.engine != .ceph else { return ["New hosts use the storage of the present ones."] }
+        guard needsCeph else {
+            let cause =
+                servers.count < StorageEngine.minimumHosts ? "failover needs three servers" : "the estate file says so"
+            return ["Volumes are local directories, because \(cause)."]
+        }
+        return servers.indices.filter(needsDisks).map { index in
+            let (host, server) = (hostNames[index], servers[index])
             guard server.emptyDevices.isEmpty else {
                 let devices = server.emptyDevices.map { "\($0.path) (\(ByteCount.text($0.bytes)))" }
                 return "\(host) gives Ceph what is empty: \(devices.joined(separator: ", "))."
@@ -138,8 +211,12 @@ extension EstateProposal {
     }
 
     private var networkChoice: String? {
-        guard servers.count > 1 else { return nil }
-        let path = shared?.first.map { "their private network \($0.range)" } ?? "the Internet"
+        guard servers.count > 1 else {
+            return "The server gets a private address now, so that others can join it later."
+        }
+        guard addressKey != "address" else { return nil }
+        let network: String = "their private network" + (shared?.first.map { " \($0.range)" } ?? "")
+        let path: String = addressKey == nil ? "the Internet" : network
         return "WireGuard encrypts the traffic between the servers, over \(path) and UDP port \(Mesh.port)."
     }
 
@@ -169,35 +246,28 @@ extension EstateProposal {
             (storageChoices + skippedDisks).flatMap(comment) + ["hosts:"] + servers.indices.map(hostLine) + [
                 "", "network:",
             ]
-        if let range = privateNetwork { lines += comment(networkChoice).map { "  \($0)" } + ["  private: \(range)"] }
+        lines += comment(networkChoice).map { "  \($0)" } + ["  private: \(privateNetwork.flow)"]
         lines += (comment(Self.sshChoice) + ["ssh: anywhere"] + narrowing).map { "  \($0)" } + [""]
         lines += comment(Self.edgeChoice) + ["edge: acme", ""]
         return lines.joined(separator: "\n")
     }
 
-    private var privateNetwork: String? {
+    var privateNetwork: YAMLValue {
         // Some providers put all their customers into one private network, so that is never trusted by itself.
-        guard servers.count > 1 else { return nil }
         let used = servers.flatMap(\.addresses) + servers.compactMap(\.client)
         let ranges = ([Mesh.defaultRange] + (79...99).map { "10.\($0).0.0/16" }).compactMap(AddressRange.init)
-        guard let free = ranges.first(where: { !used.contains(where: $0.contains) }), free != ranges.first else {
-            return "wireguard"
+        let routed: [AddressRange] = servers.flatMap(\.routes)
+        guard
+            let free = ranges.first(where: {
+                !used.contains(where: $0.contains) && !routed.contains(where: $0.overlaps)
+            }), free != ranges.first
+        else {
+            return .text("wireguard")
         }
-        return "{ wireguard: \(free) }"
+        return .mapping([.init(key: "wireguard", value: .plain("\(free)"))])
     }
 
     private func hostLine(_ index: Int) -> String {
-        let server = servers[index]
-        let login = server.login.description
-        var fields = ["ssh: \(login.containsBytes("[") ? Quote.yaml(login) : login)"]
-        if servers.count > 1, let shared { fields.append("endpoint: \(shared[index].address)") }
-        if let address = server.publicAddress, address != server.loginAddress { fields.append("public: \(address)") }
-        if needsCeph {
-            let devices = server.emptyDevices.map { $0.path.containsByte(of: ",:") ? Quote.yaml($0.path) : $0.path }
-            fields.append(
-                "disks: [\(devices.isEmpty ? "{ file: \(fileBytes >> 30)G }" : devices.joined(separator: ", "))]"
-            )
-        }
-        return "  \(hostNames[index]): { \(fields.joined(separator: ", ")) }"
+        "  \(hostNames[index]): \(YAMLValue.mapping(fields(of: index)).flow)"
     }
 }

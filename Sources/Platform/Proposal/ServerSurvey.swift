@@ -98,6 +98,11 @@ package struct ServerSurvey: Sendable {
 
     var addresses: [String] { report.all("range", of: .address).map { $0.bytes(before: "/") } }
 
+    /// The networks to which the server has a route of their own.
+    var routes: [AddressRange] {
+        report.all("range", of: .route).compactMap(AddressRange.init).filter { $0.length >= 16 }
+    }
+
     /// The private networks, without Docker's and without VPNs, which often depend on one server. Some clouds give an
     /// interface a single address and a route to the rest.
     package var attachments: [Attachment] {

@@ -15,6 +15,13 @@ extension EstateStatus {
         ]
     }
 
+    /// Tells the operator of one or two servers how to survive the loss of one.
+    package var wayToFaultTolerance: String? {
+        let logins: String = hosts.count == 1 ? "LOGIN LOGIN" : "LOGIN"
+        guard hosts.count < StorageEngine.minimumHosts else { return nil }
+        return "To survive the loss of a server, run `trivet host add \(logins)` and `trivet apply`."
+    }
+
     /// Returns a warning for each version that hosts run instead of the operator's.
     package func versionNotes(operatorVersion: String) -> [String] {
         Set(hosts.compactMap(\.agent)).subtracting([operatorVersion]).sorted().map { version in

@@ -62,12 +62,12 @@ package struct Verdict: Sendable, Equatable, Codable {
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
         let isHostAway: Bool = hosts.contains { !$0.answered } || !found.consequences.isEmpty
         let sites: String? = isHostAway ? sites(of: served) : nil
-        let first: String = [sites, health(found), sites == nil ? lateness(of: served) : nil].compactMap { $0 }.joined(separator: "; ")
+        let parts: [String?] = [sites, health(found), sites == nil ? lateness(of: served) : nil]
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
-            line: "\(first); \(mayLose ? services.toleranceSentence : refusal)",
+            line: (parts.compactMap { $0 } + [mayLose ? services.toleranceSentence : refusal]).joined(separator: "; "),
             gaps: listedGaps(of: hosts),
             sites: sites,
             consequences: found.consequences.isEmpty ? nil : found.consequences

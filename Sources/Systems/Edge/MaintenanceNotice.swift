@@ -16,7 +16,7 @@ package struct MaintenanceNotice: Sendable, Equatable, Codable {
     package func covers(_ other: String) -> Bool { Self.scope(route, covers: other) }
 
     /// A wildcard covers only its own routes, because an exact name that it matches may be another application.
-    static func scope(_ scope: String, covers route: String) -> Bool {
+    package static func scope(_ scope: String, covers route: String) -> Bool {
         let outer = RouteKey(scope)
         let inner = RouteKey(route)
         return outer.name == inner.name && outer.covers(inner)

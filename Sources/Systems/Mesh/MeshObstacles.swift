@@ -29,7 +29,7 @@ package struct MeshObstacles {
     }
 
     private func changedAddress(of host: Host, _ facts: Facts) -> Failure? {
-        guard network.isMesh, facts.identity != nil,
+        guard network.isMesh, facts.identity?.peers.isEmpty == false || !facts.cephMonitors.isEmpty,
             let present = facts.interfaces.first(where: { $0.name == Mesh.device })?.addresses.first,
             present != host.address
         else { return nil }

@@ -75,6 +75,9 @@ package enum ServiceChange: Sendable, Equatable {
                 "set `deploy.replicas` in its Compose file, which gives each task its own"
             )
         }
+        if self == .resume, let swap = service.hold?.swaps.first(where: { $0.operation == .growth }) {
+            throw refusal("\(service.name) cannot start during \(swap.title)", "run `\(swap.command)`, which starts it")
+        }
         switch self {
         case .resume, .release:
             let resuming = service.paused.map { ["--replicas", "\($0)", "--label-rm", Labels.paused] } ?? []

@@ -31,7 +31,7 @@ package struct VolumeTakeover: ClusterStep {
     private static let file = ShellFile(PackageResources.takeover_sh)
     private static let retry = "fix the reported error, then run the same command again"
     private let design: Design
-    private let timing: Timing
+    package let timing: Timing
 
     package var subject: String { "the move of the services' files into volumes" }
     package var hint: String { "see `trivet status`, then run the same command again" }

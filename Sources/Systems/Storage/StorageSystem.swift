@@ -16,7 +16,7 @@ package enum StorageSystem: System {
     static let noModules = "/etc/ceph/no-modules"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
-        guard design.estate.storage.engine == .ceph else { return [] }
+        guard design.runsCeph else { return [] }
         let estate = design.estate
         let settings = CephSettings.file(
             fsid: design.certificates.identity,
@@ -88,7 +88,7 @@ package enum StorageSystem: System {
     static func monitors(of estate: Estate) -> Int { estate.hosts.count < 7 ? 3 : 5 }
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {
-        design.estate.storage.engine == .ceph ? CephStep(ceph(of: design)) : nil
+        design.runsCeph ? CephStep(ceph(of: design)) : nil
     }
 
     package static func ceph(of design: Design) -> CephGoal {

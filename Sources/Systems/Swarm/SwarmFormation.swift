@@ -125,18 +125,16 @@ package struct SwarmFormation: Sendable {
         )
     }
 
-    /// Rejects adding hosts to a single-host Swarm that advertises 127.0.0.1. Docker cannot change the first manager's
-    /// address.
+    /// Rejects adding hosts to a Swarm that still advertises 127.0.0.1.
     private func unreachable(_ members: [JoinedHost]) -> Failure? {
-        guard goal.members.count > 1, let host = members.first(where: { $0.state.address == "127.0.0.1" })?.host else {
-            return nil
-        }
+        guard goal.members.count > 1, !goal.expectsNewAddress,
+            let host = members.first(where: { $0.state.address == "127.0.0.1" })?.host
+        else { return nil }
         return Failure(
             .refused,
-            "its Swarm was created for a single host on 127.0.0.1, so no other host can join",
+            "its Swarm listens on 127.0.0.1, so no other host can join",
             host: host,
-            next:
-                "follow docs/getting-started/three-servers.md to form a new Swarm and deploy all stacks again"
+            next: "run `trivet apply` for the whole estate, which gives the Swarm its private address"
         )
     }
 

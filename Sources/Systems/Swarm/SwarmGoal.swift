@@ -16,4 +16,8 @@ package struct SwarmGoal: Sendable, Equatable, Codable {
     package var taskHistory = 5
     /// The address pool for overlay networks. It cannot change after the Swarm is created.
     package var addressPool: String = Network.dockerOverlays
+    /// The hosts that join as drained nodes.
+    package var drained: [String] = []
+    /// Whether an earlier step gives a single host's Swarm its address in the private network.
+    package var expectsNewAddress = false
 }

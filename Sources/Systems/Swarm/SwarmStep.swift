@@ -132,7 +132,8 @@ private struct SwarmWork {
         )
         let address = try member(host).address
         let remote = try member(via).address
-        let place = ["--advertise-addr", address, "--listen-addr", "\(address):2377"]
+        var place = ["--advertise-addr", address, "--listen-addr", "\(address):2377"]
+        if goal.drained.contains(host) { place += ["--availability", "drain"] }
         try await docker(
             ["swarm", "join"] + place + ["--token", token.lines.first ?? "", "\(remote):2377"],
             on: host,

@@ -101,7 +101,14 @@ package enum SwarmSystem: System {
             """
     }
 
-    package static func clusterStep(in design: Design) -> (any ClusterStep)? { SwarmStep(swarm(of: design.estate)) }
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? {
+        var goal = swarm(of: design.estate)
+        goal.expectsNewAddress = design.growth?.scope == .forecast
+        if let growth = design.growth, growth.stagesCeph {
+            goal.drained = design.estate.hosts.map(\.name).filter { !growth.formerHosts.contains($0) }
+        }
+        return SwarmStep(goal)
+    }
 
     /// Returns the desired Swarm: one manager, three from three hosts, and five from seven. The first hosts in the
     /// estate file are the managers, so the choice is stable.

@@ -1,4 +1,4 @@
-import EngineTypes
+package import EngineTypes
 package import Estate
 package import Planning
 
@@ -110,7 +110,7 @@ package struct FileMove: Sendable {
         return service.isAllowed(on: node)
     }
 
-    static func labelling(_ node: Docker.Node, adding added: [String], removing removed: [String]) -> Command {
+    package static func labelling(_ node: Docker.Node, adding added: [String], removing removed: [String]) -> Command {
         let additions: [String] = added.map { "--label-add=\(FilesLabel.key(of: $0))=\(FilesLabel.value)" }
         let removals: [String] = removed.map { "--label-rm=\(FilesLabel.key(of: $0))" }
         return Command("docker", ["node", "update"] + additions + removals + [node.id])

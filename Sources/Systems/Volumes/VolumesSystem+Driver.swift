@@ -28,7 +28,11 @@ package enum VolumeDriver {
     /// configuration is unknown, because overwriting it would drop the other stacks' volumes.
     private static func config(for host: Host, in design: Design) -> VolumeConfig? {
         guard let configs = design.observed.volumeConfigs else {
-            return VolumeConfig(estate: design.estate, stacks: design.stacks)
+            var config = VolumeConfig(estate: design.estate, stacks: design.stacks)
+            if let growth = design.growth, growth.stagesCeph, growth.formerHosts.count == 1 {
+                config.isOnOneHost = true
+            }
+            return config
         }
         return configs[host.name]?.adopting(design.stacks)
     }

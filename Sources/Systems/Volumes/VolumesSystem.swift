@@ -67,27 +67,52 @@ package enum VolumesSystem: System {
     }
 
     private static func mount(on host: Host, in design: Design) -> [Resource] {
-        switch design.estate.storage.engine {
-        case .directory:
+        guard design.estate.storage.engine == .ceph else {
             var root = Directory(VolumeConfig.root)
             if design.estate.hosts.count > 1 {
                 root.remark = "volumes stay on their host: they do not follow a service"
             }
-            return [.directory(root)]
-        case .ceph:
-            let facts = design.facts[host.name]
-            let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address)
-            let factor = design.estate.timeoutFactor
-            let usesKernel = facts.map(design.estate.storage.usesKernelClient) ?? false
-            let client = usesKernel ? kernel(monitors) : fuse(on: facts?.release)
-            let mounting = Mount(VolumeConfig.root, type: client.type, text: unit(client, factor: factor))
-            let isGuarded = usesKernel && design.estate.storage.hasFsyncGuard
-            let guarding = isGuarded ? FsyncGuard.resources(factor: factor) : []
-            // e2fsprogs provides chattr, which makes the mount point refuse writes while nothing is mounted.
-            // psmisc provides fuser, which finds the processes that use the mount.
-            let tools = usesKernel ? ["e2fsprogs", "psmisc"] : ["e2fsprogs"]
-            return guarding + [.packages(Packages("mount", tools)), .mount(mounting)]
+            return [.directory(root)] + (design.runsCeph ? staging(on: host, in: design) : [])
         }
+        let client = client(at: VolumeConfig.root, on: host, in: design)
+        let text = unit(client, factor: design.estate.timeoutFactor)
+        return tools(on: host, in: design) + [.mount(Mount(VolumeConfig.root, type: client.type, text: text))]
+    }
+
+    /// The second mount point, at which a growing estate fills CephFS. Only the copy starts its unit.
+    package static let stagingPath = "/run/trivet-growth/ceph"
+    package static let stagingUnit = "trivet-growth-mount.service"
+
+    private static func staging(on host: Host, in design: Design) -> [Resource] {
+        let text = """
+            [Unit]
+            Description=CephFS while the local volumes are copied to it
+            After=network-online.target ceph-mon.target ceph-osd.target ceph-mds.target
+
+            [Service]
+            \(client(at: stagingPath, on: host, in: design).service)
+            TimeoutStartSec=\(60 * design.estate.timeoutFactor)
+
+            """
+        return tools(on: host, in: design) + [.file(File("/etc/systemd/system/\(stagingUnit)", SealedText(text)))]
+    }
+
+    private static func usesKernel(_ host: Host, in design: Design) -> Bool {
+        design.facts[host.name].map(design.estate.storage.usesKernelClient) ?? false
+    }
+
+    private static func client(at root: String, on host: Host, in design: Design) -> Client {
+        guard usesKernel(host, in: design) else { return fuse(on: design.facts[host.name]?.release, at: root) }
+        return kernel(design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address), at: root)
+    }
+
+    private static func tools(on host: Host, in design: Design) -> [Resource] {
+        // e2fsprogs provides chattr, which makes the mount point refuse writes while nothing is mounted.
+        guard usesKernel(host, in: design) else { return [.packages(Packages("mount", ["e2fsprogs"]))] }
+        let isGuarded: Bool = design.estate.storage.hasFsyncGuard
+        let guarding: [Resource] = isGuarded ? FsyncGuard.resources(factor: design.estate.timeoutFactor) : []
+        // psmisc provides fuser, which finds the processes that use the mount.
+        return guarding + [.packages(Packages("mount", ["e2fsprogs", "psmisc"]))]
     }
 
     /// One of the two CephFS clients, and the lines of the mount's unit that differ between them.
@@ -123,19 +148,19 @@ package enum VolumesSystem: System {
     ///
     /// Its default of ten threads can deadlock: ten calls that wait for a file lock block the call that would release
     /// it. The version in Debian 12 has no such limit and does not support the option.
-    private static func fuse(on release: String?) -> Client {
+    private static func fuse(on release: String?, at root: String) -> Client {
         let threads = release == "bookworm" ? "" : "-o max_threads=1024 "
         // Disable write caching: a blocklisted client drops its cache, and a later fsync would still succeed.
         let options = "--client_fs \(CephNames.fileSystem) --client_oc_max_dirty=0 \(threads)"
         let service = """
             # What a client that died has left.
-            ExecStartPre=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
+            ExecStartPre=-/usr/bin/umount --lazy --quiet \(root)
             Type=forking
-            ExecStart=/usr/bin/ceph-fuse --id trivet \(options)\(VolumeConfig.root)
+            ExecStart=/usr/bin/ceph-fuse --id trivet \(options)\(root)
             Restart=always
             OOMScoreAdjust=-900
             LimitNOFILE=1048576
-            ExecStopPost=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
+            ExecStopPost=-/usr/bin/umount --lazy --quiet \(root)
             TimeoutStopSec=30
             """
         return Client(type: "fuse.ceph-fuse", service: service)
@@ -144,13 +169,14 @@ package enum VolumesSystem: System {
     /// Unmounts the kernel's client and fails its pending requests. A lazy unmount alone only hides the mount: its
     /// client lives on, and a process that waits for it cannot be killed. The other options keep `umount` from reading
     /// the mount, which may hang.
-    package static let abortKernelMount = [
-        "/usr/bin/umount", "--force", "--lazy", "--no-canonicalize", "--internal-only", "--quiet", VolumeConfig.root,
+    package static let abortKernelMount = abortCommand + [VolumeConfig.root]
+    private static let abortCommand = [
+        "/usr/bin/umount", "--force", "--lazy", "--no-canonicalize", "--internal-only", "--quiet",
     ]
 
     /// Configures the kernel client. Stopping the unit flushes for up to a minute and then aborts the client, so that
     /// no writer outlives the network during a shutdown.
-    private static func kernel(_ monitors: [String]) -> Client {
+    private static func kernel(_ monitors: [String], at root: String) -> Client {
         let source = monitors.map { "\($0):3300" }.joined(separator: ",")
         // Omit `recover_session`: a blocklisted client must not reconnect while an old container may still write.
         let options = [
@@ -162,16 +188,16 @@ package enum VolumesSystem: System {
             "noshare",
         ]
         let flush =
-            "grep -q \" \(VolumeConfig.root) \" /proc/self/mountinfo && sync --file-system \(VolumeConfig.root) & wait"
-        let abort = abortKernelMount.joined(separator: " ")
+            "grep -q \" \(root) \" /proc/self/mountinfo && sync --file-system \(root) & wait"
+        let abort = (abortCommand + [root]).joined(separator: " ")
         let service = """
             Type=oneshot
             RemainAfterExit=yes
             ExecStartPre=-\(abort)
-            ExecStart=/usr/bin/mount -t ceph \(source):/ \(VolumeConfig.root) -o \(options.joined(separator: ","))
+            ExecStart=/usr/bin/mount -t ceph \(source):/ \(root) -o \(options.joined(separator: ","))
             Restart=on-failure
-            ExecStop=-\(endUsersAtShutdown(with: "TERM"))
-            ExecStop=-\(endUsersAtShutdown(with: "KILL"))
+            ExecStop=-\(endUsersAtShutdown(of: root, with: "TERM"))
+            ExecStop=-\(endUsersAtShutdown(of: root, with: "KILL"))
             # A sync that waits for Ceph ignores signals, so the timeout ends only the shell that waits for it.
             ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c \(Quote.shell(flush))
             ExecStop=-\(abort)
@@ -185,10 +211,10 @@ package enum VolumesSystem: System {
     ///
     /// The command acts only during a shutdown, which is about to end these processes anyway. At other times, they may
     /// include the operator's shell.
-    private static func endUsersAtShutdown(with signal: String) -> String {
+    private static func endUsersAtShutdown(of root: String, with signal: String) -> String {
         let isShuttingDown = "systemctl is-system-running | grep -qx stopping"
         // Without `--ismountpoint`, fuser would select the users of the root file system when nothing is mounted.
-        let users = "fuser --silent --ismountpoint --mount \(VolumeConfig.root)"
+        let users = "fuser --silent --ismountpoint --mount \(root)"
         let script = "\(isShuttingDown) && \(users) --kill -\(signal) && while \(users); do sleep 1; done"
         return "/usr/bin/timeout 10 /bin/sh -c \(Quote.shell(script))"
     }

@@ -19,6 +19,8 @@ extension Docker.Client {
         try await change("/nodes/\(id)", edit)
     }
 
+    package func changeSwarm(_ edit: (inout JSONValue) -> Void) async throws { try await change("/swarm", edit) }
+
     /// Reads a Swarm object, edits its spec and writes it back. It starts over if a concurrent update came first.
     func change(
         _ path: String,
