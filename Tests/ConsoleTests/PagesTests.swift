@@ -168,6 +168,7 @@ struct PagesTests {
         #expect(!text.contains("fault-tolerant"))
         #expect(!text.contains("survive the loss"))
         #expect(text.contains("Everything runs on one host."))
+        #expect(text.contains("trivet host add LOGIN LOGIN"))
         #expect(text.contains("Nothing runs yet."))
     }
 

@@ -47,6 +47,7 @@ import Testing
     @Test func `a base backup is tested on the member whose log reaches back to it, although a new one has less to do`()
     {
         let base = BackupItem(.postgresBase)
+        let settings = BackupSettings(BackupSpec(target: .directory("/mnt/nas")), estate: "tern")
         let listing = HostBackups.RepositoryListing(at: noon, snapshots: [snapshot(at: 0, tag: base.rawValue)])
         let hosts = [("new", 0, 30.0), ("old", 1, -900)].map { name, burden, logStart in
             var host = HostBackups(host: name, offers: [base], burden: burden, listing: listing)

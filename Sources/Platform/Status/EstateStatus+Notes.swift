@@ -19,7 +19,7 @@ extension EstateStatus {
     package var wayToFaultTolerance: String? {
         let logins: String = hosts.count == 1 ? "LOGIN LOGIN" : "LOGIN"
         guard hosts.count < StorageEngine.minimumHosts else { return nil }
-        return "To survive the loss of a server, run `trivet host add \(logins)` and `trivet apply`."
+        return "For failover to other servers, run `trivet host add \(logins)` and `trivet apply`."
     }
 
     /// Returns a warning for each version that hosts run instead of the operator's.
