@@ -8,6 +8,7 @@ package enum VolumesAPI {
     package static let holds = AgentRoute<NoContent, HostHolds>(.get, "/v1/volumes/holds")
     /// Lists the snapshots of the volume that the `volume` query parameter names.
     package static let snapshots = AgentRoute<NoContent, VolumeReply>(.get, "/v1/volumes/snapshots")
+    package static let past = AgentRoute<NoContent, VolumePast>(.get, "/v1/volumes/past")
 
     package static let remove = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/remove")
     package static let restore = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/restore")

@@ -17,6 +17,27 @@ extension VolumeFiles {
         }
     }
 
+    /// Returns the snapshots whose names tell their time, and what all snapshots hold.
+    func past(within seconds: Double) async throws -> VolumePast {
+        guard try config().engine == .ceph else { return VolumePast() }
+        let own: [VolumePast.Snapshot] = try await snapshots(within: seconds).flatMap { volume, names in
+            names.compactMap { VolumePast.Snapshot(own: $0, of: volume) }
+        }
+        return try await read(within: seconds) { root in
+            let automatic = try FileSystem.names(in: "\(root)/volumes/.snap").compactMap { name in
+                // The rotation may remove a snapshot meanwhile.
+                let volumes = try? FileSystem.names(in: "\(root)/volumes/.snap/\(name)", directoriesOnly: true)
+                return VolumePast.Snapshot(automatic: name, of: (volumes ?? []).filter(VolumeName.isValid))
+            }
+            let facts = try FileSystem.facts(root)
+            let current: Int? = FileSystem.number("ceph.dir.rbytes", of: root)
+            return VolumePast(
+                snapshots: (automatic + own).sorted { ($0.time, $0.name) < ($1.time, $1.name) },
+                heldBytes: current.map { max(0, facts.size - facts.available - $0) }
+            )
+        }
+    }
+
     func makeSnapshot(_ snapshot: String, of name: String) async throws {
         try requireSnapshotSupport()
         try await succeed("creating the snapshot \(snapshot) of \(name)") {

@@ -1,4 +1,5 @@
 import AgentAPI
+import DataStores
 import Estate
 import FoundationEssentials
 import Hummingbird
@@ -23,6 +24,7 @@ struct VolumeHandlers: Sendable {
             let holds = await reader.controller.holds()
             return HostHolds(host: reader.host, isSure: holds.isSure, held: holds.held)
         }
+        router.serve(VolumesAPI.past) { _ in try await files.past(within: 20) }
         router.serve(VolumesAPI.snapshots) { call in
             let name = call.query("volume") ?? ""
             return await Self.reply { try await snapshots(of: name) }
@@ -131,7 +133,10 @@ extension VolumeHandlers {
             )
         }
         if request.isRemoval == true {
-            try await files.removeSnapshot(name, of: request.volume)
+            // An automatic snapshot may have a file that must be erased. It goes for all volumes.
+            let isOwn: Bool = try await files.snapshots(within: 15)[request.volume]?.contains(name) == true
+            let place: String = !isOwn && VolumePast.isOfAllVolumes(name) ? VolumeScripts.allVolumes : request.volume
+            try await files.removeSnapshot(name, of: place)
         } else {
             try await files.makeSnapshot(name, of: request.volume)
         }

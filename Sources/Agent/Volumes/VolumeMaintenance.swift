@@ -4,7 +4,7 @@ import Logging
 import Systems
 import Timeouts
 
-/// Purges the trash, applies quotas and takes scheduled snapshots. With Ceph only the Swarm leader's agent does this.
+/// Purges the trash, applies quotas and takes snapshots. With Ceph only the Swarm leader's agent does this.
 /// With the `directory` engine each host purges its own trash.
 struct VolumeMaintenance: CancellableService {
     let files: VolumeFiles
@@ -15,6 +15,8 @@ struct VolumeMaintenance: CancellableService {
     let leader: LeaderTask
     /// The registry's size and quota. Only the Swarm leader's agent knows them.
     var registryUsage = ObservableValue<VolumeFiles.Measure?>(nil)
+    /// Returns the snapshots that copies of stacks read.
+    var usedSnapshots: @Sendable () async throws -> Set<String> = { [] }
 
     func work() async {
         await withDiscardingTaskGroup { group in
@@ -37,6 +39,9 @@ struct VolumeMaintenance: CancellableService {
 
     private func maintain() async {
         guard let config = try? files.config(), config.engine == .ceph else { return forget() }
+        await logger.attempt("keeping the automatic snapshots") {
+            try await PastKeeper(files: files, journal: journal, used: usedSnapshots).pass()
+        }
         var filled: [FullVolume] = []
         await logger.attempt("measuring volumes") {
             let seen = try await files.measure(within: 60)

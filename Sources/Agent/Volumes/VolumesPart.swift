@@ -1,4 +1,6 @@
 import Engines
+import Escaping
+import Estate
 import Hummingbird
 import Logging
 import Planning
@@ -49,7 +51,11 @@ struct VolumesPart: AgentPart, StatusContributor {
             logger: context.logger,
             full: full,
             leader: context.leader,
-            registryUsage: registryUsage
+            registryUsage: registryUsage,
+            usedSnapshots: {
+                let gateways = try await context.docker.services(filters: ["label": [Labels.copySnapshots]])
+                return Set(gateways.flatMap { $0.spec.labels?[Labels.copySnapshots]?.splitBytes(at: " ") ?? [] })
+            }
         )
         let early = EarlyTakeover(controller: controller, docker: context.docker) { !context.suspects.silent.isEmpty }
         driver = AgentVolumeDriver(controller: controller, trash: trash, host: host, earlyTakeover: early)

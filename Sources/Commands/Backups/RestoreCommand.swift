@@ -5,7 +5,7 @@ import Planning
 struct RestoreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
-        abstract: "Restore a stack, database, table, volume or file from a backup.",
+        abstract: "Restore a stack, database, table, volume or file from a backup or snapshot.",
         discussion: """
             By default the restored copy gets a new name that includes the backup's date. Use --as to choose the name.
             If the original no longer exists, the copy can take its name.
@@ -38,7 +38,7 @@ struct RestoreCommand: AsyncParsableCommand {
     ) var what: String?
     @Option(
         help: ArgumentHelp(
-            "Restore the state at this time: 2026-12-16, \"2026-12-16 14:00:30\", or 3d for three days ago. Within the last day, databases are restored to the second. Otherwise the newest earlier backup is used.",
+            "Restore the state at this time: 2026-12-16, \"2026-12-16 14:00:30\", or 3d for three days ago. Within the last day, databases are restored to the second. Otherwise the newest earlier snapshot or backup is used.",
             valueName: "time"
         )
     )

@@ -25,7 +25,13 @@ struct StorageCommand: AsyncParsableCommand {
     func run() async throws {
         let context = try estate.context()
         let workspace = context.workspace
-        let report = try await EstateClient(context).get(StorageAPI.estate)
+        var report = try await EstateClient(context).get(StorageAPI.estate)
+        // The snapshots cannot be listed while CephFS hangs, and the rest of the report matters most then.
+        if report.status.isCeph, report.status.silence == nil, report.status.copies.blocked == 0,
+            let past = try? await EstateClient(context).get(VolumesAPI.past, within: 3)
+        {
+            report.snapshots = .init(times: past.snapshots.filter(\.isAutomatic).map(\.time), bytes: past.heldBytes)
+        }
         try Listing.print(report, as: format, text: StorageText.render(report, estate: workspace.draft().name))
         if !report.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
@@ -73,6 +79,13 @@ enum StorageText {
             let day =
                 report.status.fullAt.map { "; at the current rate Ceph will be full on \(DayFormat.day($0))" } ?? ""
             parts += ["", "SPACE  \(Sizes.share(space)) of all disks used\(left)\(day)"]
+        }
+        if let snapshots = report.snapshots {
+            let automatic: String =
+                snapshots.oldest.map { "\(snapshots.count) automatic, back to \(LocalTime.text($0))" }
+                ?? "no automatic ones; they need Ceph to be less than \(Int(AutomaticSnapshots.highestUsage * 100)) % full"
+            let held: String = snapshots.bytes.map { "; all snapshots hold about \(ByteCount.text($0))" } ?? ""
+            parts.append("SNAPSHOTS  \(automatic)\(held)")
         }
         return parts
     }

@@ -47,6 +47,8 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
         commandName: "snapshots",
         abstract: "List a volume's snapshots and their paths.",
         discussion: """
+            Those that start with `auto-` are made every 15 minutes. `trivet restore --at` reads them.
+
             EXAMPLES
               trivet volume snapshots site_pages
               trivet volume snapshots site_pages --format json
@@ -65,8 +67,12 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let reply = try await VolumeClient(estate.context()).snapshots(of: name)
-        let rows = (reply.snapshots ?? []).map { Row(name: $0, path: "\(reply.path ?? "")/\($0)") }
+        let client = try VolumeClient(estate.context())
+        let reply = try await client.snapshots(of: name)
+        let own: [Row] = (reply.snapshots ?? []).map { Row(name: $0, path: "\(reply.path ?? "")/\($0)") }
+        let automatic = try await client.past().snapshots.filter { $0.isAutomatic && $0.volumes.contains(name) }
+        let rows: [Row] =
+            own + automatic.map { Row(name: $0.name, path: "\(VolumeConfig.root)/\(VolumePast.path(of: name, in: $0.name))") }
         try Listing.print(rows, as: format)
     }
 }

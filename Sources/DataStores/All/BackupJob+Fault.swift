@@ -1,3 +1,4 @@
+import EngineTypes
 import Engines
 import Escaping
 import Planning
@@ -22,10 +23,11 @@ extension BackupJob {
 
 extension BackupRestore {
     fileprivate var fault: String? {
-        guard !snapshot.id.isEmpty, snapshot.id.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
+        let isInCeph: Bool = snapshot.cephSnapshot != nil && item.kind == .volume
+        guard isInCeph || (!snapshot.id.isEmpty && snapshot.id.allSatisfy({ $0.isASCII && $0.isHexDigit })) else {
             return "`\(snapshot.id)` is not a valid backup ID"
         }
-        guard Self.components(of: snapshot.folder)?.count == 1 else {
+        guard isInCeph || Self.components(of: snapshot.folder)?.count == 1 else {
             return "`\(snapshot.folder)` is not a valid backup folder"
         }
         if let path, Self.components(of: path) == nil { return "`\(path)` is not a valid path in a volume" }

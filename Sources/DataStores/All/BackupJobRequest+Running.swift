@@ -57,7 +57,7 @@ private struct BackupWork: Sendable {
             try await awaitRepository()
             try await test(item, rows: rows)
         case .restore(let request):
-            try await awaitRepository()
+            if request.snapshot.cephSnapshot == nil { try await awaitRepository() }
             try await restore(request)
         }
     }

@@ -30,6 +30,12 @@ package struct BackupJobRequest: Sendable, Codable {
         self.volumes = volumes.map { VolumeConfig(engine: $0.engine, root: $0.root) }
         self.places = places
     }
+
+    /// Creates the request for a job that needs no repository, so that the estate need not have one.
+    package init(_ job: BackupJob, host: String, volumes: VolumeConfig?, places: JobPlaces = JobPlaces()) {
+        let settings = BackupSettings(BackupSpec(target: .directory("")), estate: "")
+        self.init(job, host: host, settings: settings, volumes: volumes, places: places)
+    }
 }
 
 /// The programs and paths that a backup job uses. The defaults are those of a host.

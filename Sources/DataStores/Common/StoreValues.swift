@@ -26,8 +26,8 @@ package struct Replacement: Sendable, Equatable {
 package struct ItemRollback: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
         case backup
-        /// The old data is restored from a snapshot by this command, which can run on any host.
-        case snapshot(Command)
+        /// The old data is restored from the restore point's snapshot.
+        case snapshot
         /// The old data needs no restoring, because an earlier, interrupted rollback has already copied it.
         case copy
     }

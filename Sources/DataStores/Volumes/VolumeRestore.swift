@@ -1,10 +1,11 @@
+import EngineTypes
 import Escaping
 import Estate
 import Hosts
 import Planning
 import Systems
 
-/// Restores a volume, or a path in it.
+/// Restores a volume, or a path in it, from a backup or a snapshot.
 struct VolumeRestore {
     let restore: BackupRestore
     let context: JobContext
@@ -12,22 +13,34 @@ struct VolumeRestore {
     func run() async throws {
         try StorageRoot.enter(context.volumeConfig())
         try HostFile.makeDirectory(".making", mode: 0o700)
+        let source = restore.snapshot.cephSnapshot.map { SnapshotFiles(of: restore.item.volume, in: $0, context: context) }
         let staging = ".making/restore-\(restore.item.volume)"
+        // The job of an interrupted command, or one on another host, may still use the staging directory.
+        let lock = try await FileLock.awaiting("\(staging).lock")
+        defer { lock.release() }
         guard let path = restore.path else {
             let target = "volumes/\(restore.into)"
             guard Inode(target) == nil else { throw JobFailure(BackupCommands.Status.present) }
-            return try await context.stage(restore, in: staging) { try await Renames.move($0, toFreeName: target) }
+            let publish = { (files: String) in try await Renames.move(files, toFreeName: target) }
+            guard let source else { return try await context.stage(restore, in: staging, place: publish) }
+            return try await source.stage(in: staging, place: publish)
         }
         let volume = "volumes/\(restore.item.volume)"
         guard FileSystem.isDirectory(volume) else { throw JobFailure(BackupCommands.Status.missing) }
-        try await context.stage(restore, only: path, in: staging) { restored in
-            try await LinklessMount.with(HostFile.followed(volume)) { try await place(restored, at: path, in: $0) }
+        let put = { (restored: String) in
+            try await LinklessMount.with(HostFile.followed(volume)) {
+                try await place(restored, at: path, in: $0) { try source?.checkPresence() }
+            }
         }
+        guard let source else { return try await context.stage(restore, only: path, in: staging, place: put) }
+        try await source.with(path, put)
     }
 
     /// Gives the restored files the requested name at the top of the volume. For a restore in place, the existing files
     /// get that name in their directory instead.
-    private func place(_ restored: String, at path: String, in volume: String) async throws {
+    ///
+    /// - Parameter verify: throws if the copy may be incomplete.
+    private func place(_ restored: String, at path: String, in volume: String, verify: () throws -> Void) async throws {
         let isInPlace: Bool = restore.isInPlace == true
         let directory: String = isInPlace ? Paths.directory(of: "\(volume)/\(path)") : volume
         let (named, draft) = ("\(directory)/\(restore.into)", "\(directory)/.\(restore.into)")
@@ -36,6 +49,7 @@ struct VolumeRestore {
         try await withCleanup {
             // A file cannot be renamed into a volume with a quota.
             try await context.run(Command("cp", ["-aT", "--", restored, draft]))
+            try verify()
             guard isInPlace else { return try await Renames.move(draft, toFreeName: named) }
             try await Renames.flush(directory)
             try await Renames.exchange("\(volume)/\(path)", for: draft, keeping: named)

@@ -16,6 +16,8 @@ package struct VolumeScripts: Sendable {
         case setAside = 87
     }
 
+    /// The name under which the functions for snapshots reach the parent of all volumes.
+    package static let allVolumes = "."
     private static let file = ShellFile(PackageResources.volumes_sh)
     private let config: VolumeConfig
 

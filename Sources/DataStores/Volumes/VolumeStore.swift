@@ -155,10 +155,7 @@ extension VolumeStore {
             // the agent refuses one that is taken.
             rollback.replacement.aside += "_2"
         }
-        if point.hasSnapshots {
-            rollback.source =
-                rollback.isInPlace ? .snapshot(point.copying(replacement.name, to: replacement.other)) : .copy
-        }
+        if point.hasSnapshots { rollback.source = rollback.isInPlace ? .snapshot : .copy }
         return rollback
     }
 

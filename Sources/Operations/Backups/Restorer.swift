@@ -68,9 +68,7 @@ package struct Restorer: Sendable {
         let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the binary log"
         try record.check(next: restore.until == nil ? nil : replayAdvice ?? plain)
         let time = record.ended.map { " in \(Age.text(Int($0.timeIntervalSince(record.began))))" } ?? ""
-        let what = [restore.table, restore.path].compactMap { $0.map { "\($0) of " } }.joined() + "\(restore.item)"
-        let place = restore.isInPlace == true ? " in place, with the previous version kept as" : " as"
-        await report("\(what) is restored\(restore.into.isEmpty ? "" : "\(place) \(restore.into)")\(time)")
+        await report(Self.outcome(of: restore) + time)
         if restore.item.kind.isHostData, let place = record.words.split(separator: "\n").last {
             await report("\(place) on \(host)".visible)
         }
@@ -83,7 +81,13 @@ package struct Restorer: Sendable {
         await report("The definitions are in the backup: trivet host shell \(host) -- \(dump)".visible)
     }
 
-    private static func taken(_ restore: BackupRestore, on host: String) -> Failure {
+    static func outcome(of restore: BackupRestore) -> String {
+        let what = [restore.table, restore.path].compactMap { $0.map { "\($0) of " } }.joined() + "\(restore.item)"
+        let place = restore.isInPlace == true ? " in place, with the previous version kept as" : " as"
+        return "\(what) is restored\(restore.into.isEmpty ? "" : "\(place) \(restore.into)")"
+    }
+
+    static func taken(_ restore: BackupRestore, on host: String) -> Failure {
         let verb = (restore.item.replaceableStore ?? VolumeStore()).command
         let table = restore.table.map { " --table \($0)" } ?? ""
         let replace = "`trivet \(verb) replace \(restore.item.volume) \(restore.into)\(table)` puts it into place"

@@ -35,6 +35,8 @@ package struct VolumeClient: Workflow {
         try await ask(VolumesAPI.snapshots.query("volume", name), NoContent(), on: nil, within: 30)
     }
 
+    package func past() async throws -> VolumePast { try await agents.get(VolumesAPI.past, within: 30) }
+
     private func ask<Body: Encodable & Sendable>(
         _ route: AgentRoute<Body, VolumeReply>,
         _ body: Body,

@@ -6,9 +6,9 @@ import Estate
 extension CaddyConfiguration {
     static let loopback = "127.0.0.0/8"
 
-    /// Hides applications' metrics, private names, and names that need a login at Cloudflare.
+    /// Hides volumes' snapshots, applications' metrics, private names, and names that need a login at Cloudflare.
     static func guards(_ wayIn: IngressSettings, _ table: RoutingTable) -> [Route] {
-        let login = refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [loopback])
+        let login = [hiddenSnapshots] + refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [loopback])
         guard wayIn.isPublic else { return login }
         let near = (wayIn.hasTunnel ? [] : [loopback]) + (wayIn.inside.map { [$0] } ?? [])
         return login + refusal(of: wayIn.internalNames, by: unknownName.handle, exceptFrom: near)
@@ -28,7 +28,7 @@ extension CaddyConfiguration {
             terminal: true
         )
         let noProbe = Handler("headers", ["request": ["delete": list([EdgePages.probeHeader])]])
-        let first: [Route] = [otherNames, Route(handle: [noProbe])]
+        let first: [Route] = [otherNames, hiddenSnapshots, Route(handle: [noProbe])]
         return first + refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [])
             + refusal(of: wayIn.internalNames, by: unknownName.handle, exceptFrom: [])
             + [hiddenMetrics(table, exceptFrom: nil)]
@@ -76,6 +76,12 @@ extension CaddyConfiguration {
     static var visitorHeaders: JSONValue {
         let address: JSONValue = ["{http.request.header.X-Real-IP}"]
         return ["request": ["set": ["X-Forwarded-For": address, "X-Real-IP": address]]]
+    }
+
+    /// A web server that serves a volume would also serve its deleted files, from CephFS's `.snap` directories.
+    private static var hiddenSnapshots: Route {
+        let match = Route.Match(pathPattern: ["pattern": #"/\.snap(/|;|$)"#])
+        return Route(handle: [plain(status: 404, body: "Snapshots are not served.\n")], match: [match], terminal: true)
     }
 
     private static var loginRequired: [Handler] {

@@ -5,22 +5,6 @@ package import Planning
 
 /// The commands that hosts run to roll data back to a restore point.
 extension RestorePoint {
-    /// Builds a command that copies the snapshot into a new volume. The volume appears only when the copy is complete.
-    package func copying(_ volume: String, to copy: String) -> Command {
-        let script = """
-            cd \(VolumeConfig.root)
-            [ ! -d "volumes/$3" ] || exit 0
-            [ -d "volumes/$1/.snap/$2" ]
-            mkdir -p -m 700 .making
-            rsync -aHAXS --numeric-ids --delete "volumes/$1/.snap/$2/" ".making/$3"
-            sh -c "$4" ".making/$3" 0
-            sync -f ".making/$3"
-            mv -T ".making/$3" "volumes/$3"
-            """
-        let arguments = [volume, snapshot, copy, CopiedFiles.handOver]
-        return Command("sh", ["-ec", script, "trivet-copy"] + arguments, timeout: 3600).whileProgressing
-    }
-
     package func changedFiles(of volume: String, since: Date) -> Command {
         let script = #"cd "$0" && find . -type f -newerct "@$1" -printf '%P\n' | head -n 10008"#
         return Command(

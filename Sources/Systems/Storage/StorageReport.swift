@@ -55,6 +55,21 @@ package struct StorageReport: Sendable, Equatable, Codable {
         }
     }
 
+    /// The automatic snapshots of the volumes.
+    package struct Snapshots: Sendable, Equatable, Codable {
+        package var count: Int
+        package var oldest: Date?
+        /// An estimate of the bytes that only snapshots of any kind still refer to.
+        package var bytes: Int?
+
+        package init(times: [Date], bytes: Int?) {
+            count = times.count
+            oldest = times.min()
+            self.bytes = bytes
+        }
+    }
+
+    package var snapshots: Snapshots?
     package var status: StorageStatus
     package var problems: [String]
     package var doing: [String]

@@ -8,7 +8,7 @@ package enum SnapshotRotation {
         package var remove: [String] = []
     }
 
-    private static let prefix = "scheduled-"
+    static let prefix = "scheduled-"
 
     /// Returns a snapshot name such as `scheduled-2026-11-23T08-40-00Z`.
     package static func name(at time: Date) -> String { prefix + stamp(time) }
@@ -17,9 +17,10 @@ package enum SnapshotRotation {
         time.ISO8601Format().map { $0 == ":" ? "-" : String($0) }.joined()
     }
 
-    package static func time(of name: String) -> Date? {
+    /// Returns the time in a name that starts with the prefix and a stamp.
+    package static func time(of name: String, after prefix: String = "scheduled-") -> Date? {
         guard name.hasPrefix(prefix) else { return nil }
-        let digits = name.dropFirst(prefix.count)
+        let digits = name.dropFirst(prefix.count).prefix(stamp(Date(timeIntervalSince1970: 0)).count)
         guard let split = digits.firstIndex(of: "T") else { return nil }
         let text = digits[..<split] + digits[split...].map { $0 == "-" ? ":" : String($0) }.joined()
         return try? Date(String(text), strategy: .iso8601)
@@ -29,7 +30,7 @@ package enum SnapshotRotation {
     package static func work(existing: [String], schedule: SnapshotSchedule, now: Date) -> Work {
         // A snapshot dated in the future counts as the oldest, so that a clock error cannot stall the schedule.
         let own = existing.compactMap { name in
-            time(of: name).map { (name: name, time: $0 > now ? .distantPast : $0) }
+            time(of: name).flatMap { name == Self.name(at: $0) ? (name: name, time: $0 > now ? .distantPast : $0) : nil }
         }.sorted { ($0.time, $0.name) < ($1.time, $1.name) }
         let isDue = own.last.map { now.timeIntervalSince($0.time) >= Double(schedule.every) } ?? true
         let made = isDue ? name(at: now) : nil

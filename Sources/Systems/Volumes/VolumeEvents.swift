@@ -10,4 +10,5 @@ extension JournalEntry.What {
     package static let snapshotMade = "snapshot made"
     package static let snapshotRemoved = "snapshot removed"
     package static let snapshotFailed = "snapshot failed"
+    package static let snapshotsYielded = "snapshots removed early"
 }

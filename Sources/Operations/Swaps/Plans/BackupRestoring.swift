@@ -7,7 +7,7 @@ import Planning
 import Systems
 import Workspace
 
-/// Restores data from a backup under a new name, and optionally replaces the current data with it.
+/// Restores data from a backup or a snapshot under a new name, and optionally replaces the current data with it.
 package struct BackupRestoring: Workflow {
     package let context: OperationContext
     /// The database, volume or path to restore. If it is nil, everything that is missing is restored.
@@ -45,13 +45,13 @@ package struct BackupRestoring: Workflow {
         }
     }
 
-    private var backups: BackupClient { BackupClient(context) }
+    
 
     /// Whether the copy is named after the second of its data. A repeated command can then trust a copy that exists.
     private var reusesCopy: Bool { replace && name == nil }
 
-    func restoreItems(from catalog: BackupCatalog) async throws {
-        let restores = try await choose(from: catalog)
+    func restoreItems(from sources: RestoreSources) async throws {
+        let restores = try await choose(from: sources)
         guard let first = restores.first else {
             throw Failure(
                 .invalid,
@@ -65,7 +65,7 @@ package struct BackupRestoring: Workflow {
         let replacer = replace ? try replacer(for: first) : nil
         let without = try workspace.estate().backup?.without ?? []
         var warnings: [String] =
-            restores.compactMap(catalog.warning) + restores.flatMap { $0.omissions(without: without) }
+            restores.filter { $0.snapshot.cephSnapshot == nil }.compactMap(sources.catalog.warning) + restores.flatMap { $0.omissions(without: without) }
         if what != nil, first.path == nil, table == nil, let hint = await stackHint(for: first.item) {
             warnings.append(hint)
         }
@@ -100,24 +100,27 @@ package struct BackupRestoring: Workflow {
         }
     }
 
-    private func choose(from catalog: BackupCatalog) async throws -> [BackupRestore] {
-        let snapshots = catalog.backups.filter { $0.time <= moment?.time ?? .distantFuture }
+    private func choose(from sources: RestoreSources) async throws -> [BackupRestore] {
+        // Snapshots would bring back the volumes that were removed on purpose within their week.
+        let saved = sources.catalog.backups
+        let all = what == nil ? saved : sources.adding(to: saved, isForTime: moment != nil)
+        let snapshots = all.filter { $0.time <= moment?.time ?? .distantFuture }
         let newest = Self.newest(among: snapshots)
         let every = try workspace.estate().backup?.every ?? 0
         guard let what else {
             for item in newest.keys.sorted() where item.kind == .dump && item.name == item.service {
                 say("  ! \(item) is not loaded; restore it separately if its database's volume has no usable backup")
             }
-            let all = Self.everything(newest, among: snapshots, every: every)
-            guard all.contains(where: { $0.item.kind.isHostData }) else { return all }
-            let used: [BackupItem] = try await backups.report().settings?.hostData?.map(\.item) ?? []
-            let unused: [BackupItem] = all.map(\.item).filter { $0.kind.isHostData && !used.contains($0.withoutHost) }
+            let whole = Self.everything(newest, among: snapshots, every: every)
+            guard whole.contains(where: { $0.item.kind.isHostData }) else { return whole }
+            let used: [BackupItem] = sources.report.settings?.hostData?.map(\.item) ?? []
+            let unused: [BackupItem] = whole.map(\.item).filter { $0.kind.isHostData && !used.contains($0.withoutHost) }
             for item in unused { say("  ! \(item) is not restored, because no stack writes to it") }
-            return all.filter { !unused.contains($0.item) }
+            return whole.filter { !unused.contains($0.item) }
         }
         var restore = try named(find(what, among: newest))
         if let moment, restore.item.store?.replaysChanges == true {
-            restore = pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)
+            restore = pointInTimeRestore(restore, to: min(moment.time, Date()), by: sources.report.hosts)
         }
         if reusesCopy, restore.path == nil, restore.item.replaceableStore != nil {
             let stamp = StackNames.stamp(restore.until ?? restore.snapshot.time)
@@ -156,7 +159,9 @@ package struct BackupRestoring: Workflow {
             throw Failure(
                 .invalid,
                 "there is no backup of `\(text)`\(time)",
-                next: "run `trivet backup list` to see all backups"
+                next: try workspace.estate().backup == nil
+                    ? "without backups only volumes can be restored; `trivet volume snapshots NAME` lists their snapshots"
+                    : "run `trivet backup list` to see all backups"
             )
         }
         return BackupRestore(
@@ -178,7 +183,10 @@ package struct BackupRestoring: Workflow {
                 next: "use letters, digits, `_`, `.` and `-`"
             )
         }
-        let day = LocalTime.text(found.snapshot.time).prefix(10)
+        // A day has many snapshots, so their copies are named after the minute.
+        let time: String = LocalTime.text(found.snapshot.time)
+        let minute: String = time.prefix(16).filter { $0 != ":" }.map { $0 == " " ? "-" : String($0) }.joined()
+        let day: String = found.snapshot.cephSnapshot == nil ? String(time.prefix(10)) : minute
         var restore = found
         if let file = found.path?.splitBytes(at: "/").last {
             restore.into = name ?? (replace ? LocalTime.replaced(file, at: Date()) : "\(day)-\(file)")
@@ -251,7 +259,8 @@ package struct BackupRestoring: Workflow {
     }
 
     private static func plan(_ restore: BackupRestore) -> String {
-        let time = LocalTime.zonedText(restore.snapshot.time)
+        let origin: String = restore.snapshot.cephSnapshot == nil ? "" : "the snapshot of "
+        let time = origin + LocalTime.zonedText(restore.snapshot.time)
         if let path = restore.path, restore.isInPlace == true {
             return
                 "\(path) from \(time), at its original path in the volume \(restore.item.volume); the current version is kept as \(restore.into)"
@@ -272,6 +281,7 @@ package struct BackupRestoring: Workflow {
 extension BackupRestore {
     /// Returns a warning for each path that the restore covers but that backups skip.
     func omissions(without: [String]) -> [String] {
+        guard snapshot.cephSnapshot == nil else { return [] }
         guard item.kind == .volume else {
             let skipped: [String] = without.filter { item.holds($0) }
             return skipped.map { "`backup.without` excludes \($0), so its contents may be missing" }

@@ -13,7 +13,7 @@ struct DataRollback: Workflow {
     private struct Part: Sendable {
         var store: any ReplaceableStore
         var work: ItemRollback
-        /// The backup to restore, or nil if the data does not come from a backup.
+        /// The backup or snapshot to restore, or nil if an earlier attempt has done that.
         var restore: BackupRestore?
 
         var name: String { work.replacement.name }
@@ -114,11 +114,7 @@ struct DataRollback: Workflow {
                 next: "to do that again, first remove the data that was set aside then, with \(removals)"
             )
         }
-        let snapshots = parts.compactMap { (part: Part) -> CopyStep.Snapshot? in
-            guard case .snapshot(let command) = part.work.source else { return nil }
-            return CopyStep.Snapshot(volume: part.name, copying: command)
-        }
-        let copy = CopyStep(lines: ["  ~ \(version.line)"], snapshots: snapshots, restores: parts.compactMap(\.restore))
+        let copy = CopyStep(lines: ["  ~ \(version.line)"], restores: parts.compactMap(\.restore))
         var steps: [any SwapStep] = [copy]
         for part in parts {
             let replacement = part.work.replacement
@@ -153,7 +149,11 @@ struct DataRollback: Workflow {
                 guard let work = try await store.remainingRollback(replacement(of: name), to: point, via: access) else {
                     continue
                 }
-                parts.append(Part(store: store, work: work))
+                var part = Part(store: store, work: work)
+                if work.source == .snapshot {
+                    part.restore = restore(of: part, from: .init(cephSnapshot: point.snapshot, of: [name], at: point.time))
+                }
+                parts.append(part)
             }
         }
         return parts
@@ -188,7 +188,7 @@ struct DataRollback: Workflow {
 
     private func describe(_ part: Part, _ access: StoreAccess) async throws -> String? {
         guard part.work.isInPlace else { return nil }
-        let backupTime = part.store.replaysChanges ? nil : part.restore?.snapshot.time
+        let backupTime = part.store.replaysChanges || part.work.source == .snapshot ? nil : part.restore?.snapshot.time
         let origin =
             backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "its state of \(LocalTime.text(point.time))"
         do {

@@ -10,9 +10,9 @@ extension BackupRestoring {
     /// Restores a whole stack if the name means one, and otherwise the named item.
     package func run() async throws {
         let client = BackupClient(context)
-        let catalog = try await client.catalog()
-        guard let what, try meansStack(what, catalog), let stack = try await client.stack(named: what) else {
-            return try await restoreItems(from: catalog)
+        let sources = try await RestoreSources(context)
+        guard let what, try meansStack(what, sources), let stack = try await client.stack(named: what) else {
+            return try await restoreItems(from: sources)
         }
         try await StackRestoring(context: context, data: stack, limit: moment?.time, replaces: replace).run()
     }
@@ -32,9 +32,9 @@ extension BackupRestoring {
     }
 
     /// A database or volume can have the name of a stack. Scripts that were written for version 0.2.0 mean that item.
-    private func meansStack(_ text: String, _ catalog: BackupCatalog) throws -> Bool {
+    private func meansStack(_ text: String, _ sources: RestoreSources) throws -> Bool {
         guard try workspace.draft().stack(named: text.trimmingBytePrefix(StackData.prefix)) != nil else { return false }
-        let saved = catalog.backups.flatMap(\.tags).compactMap(BackupItem.init).filter(\.kind.isData)
+        let saved = (sources.catalog.backups + sources.snapshots).flatMap(\.tags).unique.compactMap(BackupItem.init).filter(\.kind.isData)
         let isForItem = name != nil || table != nil
         guard let namesake = BackupItem.named(text, among: saved).first else {
             guard isForItem else { return true }

@@ -11,15 +11,16 @@ struct StackContents: Sendable {
     /// Explanations for data that has a backup, but is left out.
     private(set) var remarks: [String] = []
 
-    /// - Parameter limit: the time after which backups do not count.
-    init(_ survey: StackSurvey, notAfter limit: Date?) {
-        let backups = survey.backups.filter { $0.time <= limit ?? .distantFuture }
+    /// - Parameters:
+    ///   - backups: the backups and snapshots that count, newest first.
+    ///   - loadsDumps: whether a database server may be restored from its dump.
+    init(_ survey: StackSurvey, from backups: [Restic.Snapshot], loadsDumps: Bool = true) {
         let saved = backups.flatMap(\.tags).compactMap(BackupItem.init).unique
         // The old backups of an item that is no longer saved would keep the whole stack at their time.
         let settings = survey.report.settings
         let candidates = survey.data.items.filter { settings?.excludes($0) != true }
         var filesOfServers: [BackupItem] = []
-        for dump in candidates where dump.kind == .dump && saved.contains(dump) {
+        for dump in candidates where loadsDumps && dump.kind == .dump && saved.contains(dump) {
             guard let server = survey.services.first(where: { $0.spec.name == dump.name }) else { continue }
             if !Self.isOnlyDatabase(server, in: survey) {
                 remarks.append(
@@ -27,6 +28,8 @@ struct StackContents: Sendable {
                 )
             } else if (server.tasks?.running ?? 0) == 0 {
                 remarks.append("\(dump) is not loaded, because \(dump.name) does not run; its volumes are restored")
+            } else if Self.hasLaterSnapshot(of: Self.files(of: server, in: survey), than: dump, backups, candidates) {
+                remarks.append("\(dump) is not loaded, because the volumes of \(dump.name) have a later snapshot")
             } else {
                 items.append(dump)
                 filesOfServers += Self.files(of: server, in: survey)
@@ -45,6 +48,22 @@ struct StackContents: Sendable {
             } else {
                 items += Self.forms(of: item, saved: saved, offered: survey.report.items)
             }
+        }
+    }
+
+    /// Whether one snapshot has all of a server's files, and is over a minute newer than its dump.
+    private static func hasLaterSnapshot(
+        of files: [BackupItem],
+        than dump: BackupItem,
+        _ backups: [Restic.Snapshot],
+        _ candidates: [BackupItem]
+    ) -> Bool {
+        guard !files.isEmpty, files.allSatisfy(candidates.contains),
+            let dumped = backups.first(where: { $0.tags.contains(dump.rawValue) })?.time
+        else { return false }
+        return backups.contains { snapshot in
+            snapshot.cephSnapshot != nil && snapshot.time > dumped + 60
+                && files.allSatisfy { snapshot.tags.contains($0.rawValue) }
         }
     }
 

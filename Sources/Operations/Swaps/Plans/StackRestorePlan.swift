@@ -110,7 +110,7 @@ struct StackRestorePlan: Sendable {
 
     private func origin(of part: StackBackup.Part) -> String {
         let text =
-            "its backup from \(LocalTime.text(part.snapshot.time))"
+            "its \(part.snapshot.noun) from \(LocalTime.text(part.snapshot.time))"
             + (part.until == nil ? "" : ", and the changes since")
         guard part.item.kind != .dump else { return "\(text), which only --replace loads" }
         if isInPlace(part.item) { return "\(text), already in place" }

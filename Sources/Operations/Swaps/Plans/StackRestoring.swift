@@ -34,26 +34,9 @@ struct StackRestoring: Workflow {
 
     private func read() async throws -> StackRestorePlan {
         let survey = try await withStoreAccess { try await StackSurvey(of: data, in: context, via: $0) }
-        let contents = StackContents(survey, notAfter: limit)
-        let backup = try choose(from: contents, survey)
-        return StackRestorePlan(survey, backup: backup, remarks: contents.remarks, now: Date())
-    }
-
-    private func choose(from contents: StackContents, _ survey: StackSurvey) throws -> StackBackup {
-        let histories = contents.items.map { item in
-            StackBackup.History(of: item, among: survey.backups) { [hosts = survey.report.hosts] time in
-                guard let store = item.store, store.replaysChanges else { return false }
-                return store.canReachLaterMoments(from: time, on: hosts)
-            }
-        }
-        if let backup = StackBackup(histories, notAfter: limit.map { min($0, Date()) }) { return backup }
-        let time = limit.map { " from \(LocalTime.text($0)) or earlier" } ?? ""
-        throw Failure(
-            .invalid,
-            histories.isEmpty
-                ? "the stack \(data.stack) has no volumes or databases"
-                : "there is no backup of the stack \(data.stack)\(time)",
-            next: "run `trivet backup list` to see all backups"
-        )
+        var choice = try StackMoment(survey, notAfter: limit)
+        // The command that continues an interrupted restore names a time, and must make the same choice.
+        if limit == nil, !survey.sources.snapshots.isEmpty { choice = try StackMoment(survey, notAfter: choice.backup.limit) }
+        return StackRestorePlan(survey, backup: choice.backup, remarks: choice.remarks, now: Date())
     }
 }

@@ -10,7 +10,7 @@ struct StackSurvey: Sendable {
     let data: StackData
     let design: Design
     let services: [Docker.Service]
-    let report: EstateBackups
+    let sources: RestoreSources
     /// The complete backups, newest first.
     let backups: [Restic.Snapshot]
     /// The volumes and databases that exist, and the dumps that have a backup.
@@ -18,12 +18,11 @@ struct StackSurvey: Sendable {
 
     init(of data: StackData, in context: OperationContext, via access: StoreAccess) async throws {
         let design = try await context.workspace.intent()
-        let client = BackupClient(context)
         self.design = design
         services = try await access.services()
-        report = try await client.report()
-        backups = try await client.catalog().complete
-        let saved: [BackupItem] = backups.flatMap(\.tags).compactMap(BackupItem.init)
+        sources = try await RestoreSources(context)
+        backups = sources.catalog.complete
+        let saved: [BackupItem] = (backups + sources.snapshots).flatMap(\.tags).unique.compactMap(BackupItem.init)
         let dumps = saved.filter { $0.kind == .dump }
         let stack: Stack? = design.stacks.first { $0.name == data.stack }
         let whole = data.includingImageVolumes(of: stack, services: services, saved: saved)
@@ -35,6 +34,7 @@ struct StackSurvey: Sendable {
         existing = stored.sorted() + dumps.unique
     }
 
+    var report: EstateBackups { sources.report }
     /// The name that commands accept for the stack, whatever else has its name.
     var name: String { StackData.prefix + data.stack }
     var undoCommand: String { "trivet restore \(name) --undo" }
