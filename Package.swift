@@ -163,7 +163,7 @@ let package = Package(
                 "Router", "Systemd", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol",
                 "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", "CZlib", crypto,
                 cryptoExtras,
-                x509, asn1, logging, lifecycle, httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird,
+                x509, asn1, logging, lifecycle, httpClient, nioCore, nioHTTP, nioPosix, nioTLS, nioSSL, hummingbird,
                 hummingbirdCore, hummingbirdTLS, httpTypes,
             ]
         ),

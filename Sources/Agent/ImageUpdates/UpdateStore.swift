@@ -13,7 +13,7 @@ actor UpdateStore {
     private let directory: String
     /// The state as last read, or nil if it has not been read since this host became the Swarm leader.
     private(set) var known: ImageUpdateState?
-    private var knownUnits: [UpdateUnit] = []
+    private(set) var knownUnits: [UpdateUnit] = []
     private let lock = KeyedLock()
     /// The progress message of each running update, keyed by the name of the ``UpdateUnit``.
     private(set) var progress: [String: String] = [:]

@@ -101,6 +101,6 @@ struct OneOffRunner: Sendable {
     }
 
     private func services() async throws -> [Docker.Service] {
-        try await docker.services(filters: ["label": [Labels.oneOff]])
+        try await docker.services(filters: ["label": [Labels.oneOff]]).filter { $0.spec.labels?[Labels.copyOf] == nil }
     }
 }

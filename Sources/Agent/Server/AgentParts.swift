@@ -23,6 +23,7 @@ struct AgentParts {
         }
         let monitoring = MonitoringPart(context, storage: storage)
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
+        let copies = CopiesPart(context: context, volumes: volumes.files)
         releases = ReleasesPart(updates: imageUpdates.controller)
         all = [
             AgentStops(host: context.settings.host),
@@ -50,6 +51,8 @@ struct AgentParts {
             ConsolePart(context),
             imageUpdates,
             releases,
+            copies,
+            UpdateTrialsPart(starter: imageUpdates.controller.starter, copies: copies),
             StandbyImagesPart(context: context, store: imageUpdates.store, space: space.spaceGuard),
             RegistryPart(context, volumes: volumes.files),
             BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),

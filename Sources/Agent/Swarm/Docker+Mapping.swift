@@ -167,7 +167,8 @@ extension Docker.Task {
 
 extension Docker.Container {
     func status(host: String) -> ContainerStatus {
-        let stack = labels?[Labels.stack] ?? ""
+        // A copy of a stack is listed like a stack of its own.
+        let stack = labels?[labels?[Labels.copyOf] == nil ? Labels.stack : Labels.oneOff] ?? ""
         let service = labels?["com.docker.swarm.service.name"] ?? ""
         let short =
             !stack.isEmpty && service.hasPrefix(stack + "_") ? String(service.dropFirst(stack.count + 1)) : service

@@ -19,6 +19,7 @@ struct DbShellCommand: AsyncParsableCommand {
               trivet db shell forum --user reporter
               echo 'SELECT count(*) FROM posts' | trivet db shell forum
               trivet db shell --root
+              trivet db shell forum --copy forum
             """
     )
 
@@ -30,9 +31,19 @@ struct DbShellCommand: AsyncParsableCommand {
     @Flag(help: "Connect directly to a database member as its superuser.") var root = false
     @Option(help: ArgumentHelp("Run the client on this host.", valueName: "name"), completion: .estate(.hosts))
     var host: String?
+    @Option(help: ArgumentHelp("Open the database in the copy of this stack.", valueName: "stack"), completion: .estate(.stacks))
+    var copy: String?
     @OptionGroup var postgres: PostgresOption
 
+    func validate() throws {
+        if copy != nil, user != nil || host != nil { throw ValidationError("--copy cannot be combined with --user or --host") }
+    }
+
     func run() async throws {
+        if let copy {
+            let client = CopyClient(try estate.context())
+            try ProcessReplacement.become(await client.shell(of: copy, in: database, asRoot: root, terminal: Terminal.isInteractive))
+        }
         if let access = try await PostgresAccess.meant(
             estate.context(),
             database: database,

@@ -18,6 +18,7 @@ struct HostJobCommand: AsyncParsableCommand {
             BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self,
             HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self, MariaDBLoad.self,
             LocalFilesSurvey.self, CephCopy.self, StorageSwitch.self, SwarmAddressChange.self, ImagePulls.self,
+            CopyJob.self,
         ]
     }
 

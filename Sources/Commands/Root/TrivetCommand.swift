@@ -53,6 +53,7 @@ package struct TrivetCommand: AsyncParsableCommand {
             name: "Application",
             subcommands: [
                 ServiceCommand.self, ExecCommand.self, RunCommand.self, ForwardCommand.self, JobsCommand.self,
+                CopyCommand.self,
             ]
         ),
         CommandGroup(name: "Ingress", subcommands: [RoutesCommand.self, MaintenanceCommand.self, EdgeCommand.self]),
@@ -80,7 +81,7 @@ package struct TrivetCommand: AsyncParsableCommand {
         AgentCommand.self, RouterCommand.self, HostSessionCommand.self, VolumeStandInCommand.self,
         DatabaseChangesCommand.self, HandOverLeadCommand.self, RequestRecorderCommand.self, EdgeStandInCommand.self,
         DNSChallengeCommand.self, MoveJobCommand.self, BackupJobCommand.self, PostgresRouterCommand.self,
-        VolumeFilesCommand.self, HostJobCommand.self,
+        VolumeFilesCommand.self, HostJobCommand.self, CopyGatewayCommand.self,
     ]
 
     package init() {}

@@ -74,6 +74,8 @@ enum StatusText {
         let routes = status.routes.filter { !RelayedPort.isPublic(routeName: $0.host) }
         if !routes.isEmpty { parts += ["", Listing.table(routes)] }
         if let routes = status.edgeRoutes { parts += ["", Listing.table(routes)] }
+        let copies: [CopyStatus] = status.hosts.flatMap { $0.copies ?? [] }
+        if !copies.isEmpty { parts += ["", Listing.table(copies)] }
         let ports = PortRow.all(in: status, open: estate?.network.open)
         if !ports.isEmpty { parts += ["", Listing.table(ports)] }
         return parts.joined(separator: "\n")

@@ -40,6 +40,7 @@ struct UpdatesPage: Page {
         }
         if let new = update.new {
             lines.append("New image: \(new.change).\(changes(new.link))")
+            if let rehearsal = new.rehearsal { lines.append("Rehearsal: \(rehearsal).") }
             if let caution = new.caution { lines.append(PageText.warning("This update is risky: \(caution).")) }
         }
         if update.state == .refused {

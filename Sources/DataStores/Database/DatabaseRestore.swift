@@ -9,7 +9,10 @@ import Systems
 struct DatabaseRestore {
     let restore: BackupRestore
     let context: JobContext
+    /// The server that gets the database, if it is not the estate's.
+    var otherServer: MariaDBServer?
 
+    private var destination: MariaDBServer { otherServer ?? live }
     private var origin: String { restore.item.name }
     private var live: MariaDBServer { MariaDBServer(socket: context.places.databaseSocket, isLive: true) }
     private var backup: DatabaseBackup {
@@ -44,7 +47,7 @@ struct DatabaseRestore {
 
     private func restoreDirectly() async throws {
         try await createTarget {
-            for view in try await backup.load(into: restore.into, on: live) {
+            for view in try await backup.load(into: restore.into, on: destination) {
                 context.log.warn(
                     "the view \(view.visible) was not restored, because it did not work when the backup was made"
                 )
@@ -57,13 +60,13 @@ struct DatabaseRestore {
         let target = "schema_name = \(Quote.sqlString(restore.into))"
         let isLeftover = "schema_comment = \(Quote.sqlString(DatabaseNames.unfinished))"
         let tables = "information_schema.tables JOIN information_schema.schemata ON schema_name = table_schema"
-        guard try await live.number("SELECT COUNT(*) FROM \(tables) WHERE \(target) AND NOT \(isLeftover)") == 0 else {
+        guard try await destination.number("SELECT COUNT(*) FROM \(tables) WHERE \(target) AND NOT \(isLeftover)") == 0 else {
             throw JobFailure(BackupCommands.Status.present)
         }
-        if try await live.number("SELECT COUNT(*) FROM information_schema.schemata WHERE \(target) AND \(isLeftover)")
+        if try await destination.number("SELECT COUNT(*) FROM information_schema.schemata WHERE \(target) AND \(isLeftover)")
             > 0
         {
-            try await live.query("DROP DATABASE \(Quote.sqlName(restore.into))")
+            try await destination.query("DROP DATABASE \(Quote.sqlName(restore.into))")
         }
     }
 
@@ -71,12 +74,12 @@ struct DatabaseRestore {
     private func createTarget(_ fill: () async throws -> Void) async throws {
         let name = Quote.sqlName(restore.into)
         let unfinished = "COMMENT \(Quote.sqlString(DatabaseNames.unfinished))"
-        try await live.query(
+        try await destination.query(
             "CREATE DATABASE IF NOT EXISTS \(name) CHARACTER SET utf8mb4; ALTER DATABASE \(name) \(unfinished)"
         )
         try await fill()
         let comment = restore.into == origin ? "" : DatabaseNames.copy
-        try await live.query("ALTER DATABASE \(name) COMMENT \(Quote.sqlString(comment))")
+        try await destination.query("ALTER DATABASE \(name) COMMENT \(Quote.sqlString(comment))")
     }
 
     /// Creates the estate's accounts, locked. Without its definer a view may not load, and MariaDB dumps it in a form
@@ -99,16 +102,8 @@ struct DatabaseRestore {
         // The detour can take hours, in which an application may have created its tables.
         try await clearTarget()
         try await createTarget {
-            try await live.restore(into: restore.into, log: context.log) { input in
-                var filter = DatabaseBackupFilter(database: origin)
-                var progress = ByteProgress(context.log, verb: "copied to the database servers", total: size)
-                let status = try await Shell.read(from: dump, onError: context.log.say) { bytes in
-                    try await input.write(filter.read(bytes))
-                    progress.add(bytes.count)
-                }
-                try JobFailure.check(status)
-                try await input.write(filter.ending)
-            }
+            let progress = ByteProgress(context.log, verb: "copied to the database servers", total: size)
+            try await destination.restore(dump, of: origin, into: restore.into, log: context.log, progress: progress)
         }
     }
 

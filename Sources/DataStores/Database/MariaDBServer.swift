@@ -1,3 +1,4 @@
+import Engines
 import Escaping
 import Hosts
 import Planning
@@ -54,6 +55,21 @@ package struct MariaDBServer: Sendable {
     static func grants(to account: String, of database: String, and rights: [String]) -> String {
         let all: [String] = ["ALL ON \(Quote.sqlName(Escape.sqlPattern(database))).*"] + rights
         return all.map { "GRANT \($0) TO \(account);\n" }.joined()
+    }
+
+    /// Loads the output of a command that dumps the database `origin` of another server.
+    func restore(_ dump: Command, of origin: String, into database: String, log: JobLog, progress: ByteProgress)
+        async throws
+    {
+        try await restore(into: database, log: log) { input in
+            var (filter, progress) = (DatabaseBackupFilter(database: origin), progress)
+            let status = try await Shell.read(from: dump, onError: log.say) { bytes in
+                try await input.write(filter.read(bytes))
+                progress.add(bytes.count)
+            }
+            try JobFailure.check(status)
+            try await input.write(filter.ending)
+        }
     }
 
     /// Loads the backup that `body` writes. A view or a trigger that refers to something missing is skipped with a

@@ -3,7 +3,7 @@ import Hosts
 package import Planning
 import Timeouts
 
-/// A MariaDB server whose data is thrown away, for the trial of a load, restores, restore tests and rehearsals.
+/// A MariaDB server whose data is thrown away, for the trial of a load, restores, restore tests and copies of stacks.
 package struct TemporaryMariaDB: Sendable {
     private let directory: String
     /// The owner of the real server's files. Whatever touches this server's files must run as that user too, who could
@@ -73,8 +73,14 @@ package struct TemporaryMariaDB: Sendable {
     }
 
     /// Runs the server for as long as `body` runs. It is killed instead of shut down, because its data is never read again.
-    func serve(options: [String] = [], _ body: (MariaDBServer) async throws -> Void) async throws {
-        let command = dependentCommand(options: options)
+    ///
+    /// - Parameter start: returns the command that starts the server's, for example in another network namespace.
+    func serve(
+        options: [String] = [],
+        through start: (Command) -> Command = { $0 },
+        _ body: (MariaDBServer) async throws -> Void
+    ) async throws {
+        let command = start(dependentCommand(options: options))
         let (errors, end) = (CollectedLines(), CollectedLines())
         let process = Task<Void, Never> {
             do {

@@ -10,13 +10,15 @@ struct PostgresRestore {
     let restore: BackupRestore
     let member: PostgresMember
     let context: JobContext
+    /// The server that gets the database, if it is not the estate's.
+    var otherServer: PostgresClient?
 
     private var origin: String { restore.item.name }
 
     func run() async throws {
         let setup = member.cluster.databases[restore.into] ?? member.cluster.databases[origin]
         let loader = PostgresLoader(
-            client: member.primary,
+            client: otherServer ?? member.primary,
             setup: setup ?? PostgresCluster.Database(owner: PostgresNames.restoredOwner),
             host: member.host,
             log: context.log

@@ -5,15 +5,15 @@ import Planning
 import Systems
 import Timeouts
 
-/// A PostgreSQL server for one job, outside Patroni. It has no network port, and its files are deleted afterwards.
+/// A PostgreSQL server for one job, outside Patroni. It has no network port by default, and its files are deleted afterwards.
 struct TemporaryPostgres: Sendable {
     /// The server has stopped before it took connections.
     struct DidNotStart: Error {
         var log: String
     }
 
-    private let context: JobContext
-    private let installation: PostgresInstallation
+    let context: JobContext
+    let installation: PostgresInstallation
     private var directory: String { installation.sockets }
     private var data: String { "\(directory)/data" }
 
@@ -58,8 +58,14 @@ struct TemporaryPostgres: Sendable {
     }
 
     /// Runs the server for as long as `body` runs.
-    func serve(with settings: [String: String] = [:], _ body: (PostgresClient) async throws -> Void) async throws {
-        let command = try await serverCommand(settings)
+    ///
+    /// - Parameter start: returns the command that starts the server's, for example in another network namespace.
+    func serve(
+        with settings: [String: String] = [:],
+        through start: (Command) -> Command = { $0 },
+        _ body: (PostgresClient) async throws -> Void
+    ) async throws {
+        let command = start(try await serverCommand(settings))
         let client = PostgresClient(PostgresLogin(installation)) { try await Shell.run($0) }
         let (log, end) = (CollectedLines(), CollectedLines())
         let server = Task {
@@ -82,12 +88,14 @@ struct TemporaryPostgres: Sendable {
 
     private func serverCommand(_ further: [String: String]) async throws -> Command {
         let (config, rules) = ("\(directory)/empty.conf", "\(directory)/hba.conf")
-        let script = #": > "$0" && echo 'local all all trust' > "$1""#
-        try await context.run(installation.command(["sh", "-c", script, config, rules]))
+        let access = "local all all trust\nhost all all all scram-sha-256\n"
+        for (file, text) in [(config, ""), (rules, access)] {
+            try await context.log.follow(installation.command(["dd", "status=none", "of=\(file)"])) { try await $0.write(text) }
+        }
         let own = [
             "config_file": config, "ident_file": config, "hba_file": rules, "data_directory": data,
             "listen_addresses": "",
-            "unix_socket_directories": directory, "port": "\(PostgresSpec.serverPort)", "fsync": "off",
+            "unix_socket_directories": directory, "port": "\(installation.port)", "fsync": "off",
             "hot_standby": "off",
             "autovacuum": "off", "max_locks_per_transaction": "1024", "shared_preload_libraries": "pg_stat_statements",
         ]

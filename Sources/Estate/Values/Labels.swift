@@ -42,6 +42,14 @@ package enum Labels {
     package static let oneOff = "trivet.one-off"
     /// Holds the Unix time at which `trivet run` last confirmed that it still needs its temporary service.
     package static let renewed = "trivet.renewed"
+    /// Marks the services, containers and network of a stack's copy, and holds the stack. ``oneOff`` holds the copy's name.
+    package static let copyOf = "trivet.rehearsal"
+    /// Holds the Unix time at which a copy ends.
+    package static let copyEnds = "trivet.copy-ends"
+    /// Holds the host of a copy.
+    package static let copyHost = "trivet.copy-host"
+    /// Holds the CephFS snapshots that a copy reads, separated by spaces.
+    package static let copySnapshots = "trivet.copy-snapshots"
     /// Holds the unique ID of a job's run.
     package static let run = "trivet.run"
     /// Marks a run of a scheduled job, and holds the job's name.

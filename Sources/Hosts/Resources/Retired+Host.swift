@@ -34,6 +34,10 @@ extension Retired: HostResource {
         // Remove Trivet's anchor service first. It is attached to the stacks' overlay networks, so Docker could not
         // delete them. The Swarm leader's agent recreates the service later.
         if let anchor = try await Docker.Client().anchor() { try await Docker.Client().remove(service: anchor.id) }
+        // Docker would not remove the secrets that a copy of the stack uses. The copy's host removes the rest of it.
+        for service in try await Docker.Client().services(filters: ["label": ["\(Labels.copyOf)=\(name)"]]) {
+            try await Docker.Client().remove(service: service.id)
+        }
         let result = try await Shell.run(Command("docker", ["stack", "rm", name], timeout: 120))
         guard !result.succeeded else { return }
         guard isOnlyAboutUsedNetworks(result.errors) else {

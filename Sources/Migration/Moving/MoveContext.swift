@@ -109,10 +109,14 @@ struct MoveContext: Sendable {
     func step<Value>(_ outcome: String, _ body: () async throws -> Value) async rethrows -> Value {
         let start = time.now()
         let value = try await body()
+        report(outcome, since: start)
+        return value
+    }
+
+    func report(_ outcome: String, since start: Duration) {
         let tenths = Int((time.now() - start) / Duration.milliseconds(100))
         let seconds = "\(tenths / 10).\(tenths % 10)"
         say(String(repeating: " ", count: max(0, 6 - seconds.count)) + "\(seconds) s  \(outcome)")
-        return value
     }
 
     /// Repeats a check for half a minute, and returns whether it has passed.

@@ -1,23 +1,14 @@
 import Escaping
 package import Estate
-import Systems
+package import Systems
 
 /// The facts from the estate file that a rehearsal needs on the host. It contains no secrets.
 package struct RehearsalPlan: Sendable, Equatable, Codable {
-    package struct Account: Sendable, Equatable, Codable {
-        package var name: String
-        package var writes: [String]
-        package var reads: [String] = []
-        package var characterSet: String?
-        package var timezone: String?
-        package var sqlMode: String?
-    }
-
     /// The routes that lead to the stack's services, with the guards that they inherit. Wildcards are left out.
     package var routes: [Route] = []
     /// The address at which containers expect the database.
     package var serviceAddress = Network().service
-    package var accounts: [Account] = []
+    package var accounts: [StackDatabases.Account] = []
 
     package init() {}
 
@@ -28,16 +19,7 @@ package struct RehearsalPlan: Sendable, Equatable, Codable {
             if route.options.needsService { routes.append(route) }
         }
         serviceAddress = estate.network.service
-        accounts = (estate.database?.allUsers ?? []).map {
-            Account(
-                name: $0.name,
-                writes: $0.writes,
-                reads: $0.reads,
-                characterSet: $0.characterSet?.rawValue,
-                timezone: $0.timezone,
-                sqlMode: $0.sqlMode?.text
-            )
-        }
+        accounts = (estate.database?.allUsers ?? []).map(StackDatabases.Account.init)
     }
 
     /// Expects only that the public front pages respond without a server error.

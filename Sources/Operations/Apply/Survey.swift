@@ -270,7 +270,8 @@ extension Survey {
         let local = await LocalVolumeCheck.warnings(for: design.stacks.filter { deployed.contains($0.name) }, hosts)
         let security = SecurityOptionCheck(items, observed, in: design)
         lacking.merge(security.refusals) { first, _ in first }
-        plan.obstacles += security.obstacles + data.obstacles
+        let new = Set(outcome.steps.filter { $0.change.action == .create }.map(\.resource.name))
+        plan.obstacles += security.obstacles + data.obstacles + TwinStacks.refusals(ofNew: new, in: design)
         let ofFiles: [String] = security.warnings + deployed.sorted().flatMap { design.stackWarnings[$0] ?? [] }
         plan.warnings = (Stack.warnings(in: observed) + data.warnings + local + ofFiles).map(\.visible)
         plan.steps += SpaceCheck.permitted(StackOrder.sorted(outcome.steps, of: design.stacks), refusals).filter {

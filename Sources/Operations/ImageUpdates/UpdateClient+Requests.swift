@@ -14,6 +14,7 @@ extension UpdateClient {
         guard let new = unit.new else { return unit }
         say("\(unit.name): \(new.change)")
         if unit.state != .updating {
+            if let rehearsal = new.rehearsal { say("  rehearsal: \(rehearsal)") }
             if let caution = unit.state == .refused ? unit.reason : new.caution {
                 say("  ! \(caution)")
                 try dialogue.agree(

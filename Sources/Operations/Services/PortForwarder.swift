@@ -13,10 +13,13 @@ package final class PortForwarder: Workflow {
     package let context: OperationContext
     private let name: String
     private let port: ForwardedPort
+    private let announcement: String?
     /// The command that relays one connection to the current container.
     private let relay = Mutex<Command?>(nil)
 
-    package init(_ context: OperationContext, to name: String, port: ForwardedPort) {
+    /// - Parameter announcement: the text that says that connections are accepted, in place of the usual one.
+    package init(_ context: OperationContext, to name: String, port: ForwardedPort, announcement: String? = nil) {
+        self.announcement = announcement
         self.context = context
         self.name = name
         self.port = port
@@ -55,7 +58,8 @@ package final class PortForwarder: Workflow {
         } catch {
             var failure = Failure.of(error)
             let other = port.local < 50000 ? port.local + 10000 : port.local - 1
-            failure.next = "choose another local port, as in `trivet forward \(name) \(other):\(port.remote)`"
+            let example: String = announcement == nil ? "`trivet forward \(name) \(other):\(port.remote)`" : "`--port \(other)`"
+            failure.next = "choose another local port, as in \(example)"
             throw failure
         }
     }
@@ -79,6 +83,6 @@ package final class PortForwarder: Workflow {
         }
         let command = connector.command(for: host, script: port.script(for: container.id))
         relay.withLock { $0 = command }
-        say("forwarding 127.0.0.1:\(port.local) to \(target) on \(host.name); press Ctrl-C to stop")
+        say(announcement ?? "forwarding 127.0.0.1:\(port.local) to \(target) on \(host.name); press Ctrl-C to stop")
     }
 }

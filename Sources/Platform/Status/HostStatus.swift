@@ -100,6 +100,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var space: SpaceStatus?
     /// The volumes that have reached their quota. Only the agent that measures volumes reports them.
     package var fullVolumes: [FullVolume]?
+    /// The copies of stacks that run on the host, or nil if there are none.
+    package var copies: [CopyStatus]?
     /// The host's problem when Docker times out. It says no more than a missing ``docker`` version does.
     package static let dockerIsSilent = "Docker does not respond"
     /// Docker's version, or nil if Docker does not respond.

@@ -193,24 +193,31 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             return nil
         }
         guard let status else { return "the job was interrupted" }
-        let own =
-            switch status {
-            case BackupCommands.Status.missing: "the requested data does not exist"
-            case BackupCommands.Status.present: "the target name is already in use"
-            case BackupCommands.Status.incompleteDump: "the dump was incomplete, so nothing was saved"
-            case BackupCommands.Status.untested: "the dump is complete, but could not be loaded for a test"
-            case BackupCommands.Status.noRoom: "there is not enough free disk space"
-            case BackupCommands.Status.differs: "the restored data does not match the original"
-            case BackupCommands.Status.noChanges: "the host's database logs do not have all changes since the backup"
-            case BackupCommands.Status.away: "the backup repository did not respond"
-            case BackupCommands.Status.needsPruning:
-                "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
-            case BackupCommands.Status.ahead:
-                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"
-            case BackupCommands.Status.behind: "the host's database member is not synced"
-            case Self.partialStatus: "some files could not be read"
-            default: words.isEmpty ? "the job exited with status \(status)" : ""
-            }
+        let own: String =
+            BackupCommands.Status.meaning(of: status) ?? (words.isEmpty ? "the job exited with status \(status)" : "")
         return [own, words].filter { !$0.isEmpty }.joined(separator: "\n")
+    }
+}
+
+extension BackupCommands.Status {
+    /// Explains a job's exit status, or returns nil if it is only that of a program.
+    package static func meaning(of status: Int) -> String? {
+        switch status {
+            case missing: "the requested data does not exist"
+            case present: "the target name is already in use"
+            case incompleteDump: "the dump was incomplete, so nothing was saved"
+            case untested: "the dump is complete, but could not be loaded for a test"
+            case noRoom: "there is not enough free disk space"
+            case differs: "the restored data does not match the original"
+            case noChanges: "the host's database logs do not have all changes since the backup"
+            case away: "the backup repository did not respond"
+            case needsPruning:
+                "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
+            case ahead:
+                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"
+            case behind: "the host's database member is not synced"
+            case BackupRecord.partialStatus: "some files could not be read"
+        default: nil
+        }
     }
 }

@@ -24,6 +24,8 @@ package enum RouterSystem: System {
     /// The router's control socket, which only root and the router's group can use.
     package static let control = "/run/trivet-router/control.sock"
     package static let port = 3306
+    /// The certificate that applications see, and its key.
+    package static let identity = [certificate, key]
     private static let units = "/etc/systemd/system"
     private static let service = "\(units)/trivet-router.service"
     static let unit = Unit(

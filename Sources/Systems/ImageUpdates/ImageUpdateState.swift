@@ -26,6 +26,8 @@ package struct ImageUpdateState: Sendable, Equatable, Codable {
         var isReplacement: Bool?
         /// The number of the ``TokenRelease`` that has asked for this image.
         package var release: Int?
+        /// The rehearsal of the update on a copy, once it has begun.
+        package var trial: UpdateTrial?
 
         package var link: String? { new?.link(from: old) }
 

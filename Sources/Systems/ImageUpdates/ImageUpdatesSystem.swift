@@ -63,6 +63,8 @@ package struct StackUpdates: Sendable, Equatable, Codable {
     package var own: [String]?
     /// The `http` watches on the stack's routes.
     package var watches: [PageCheck]?
+    /// The databases for the rehearsal of an update. It is nil if the stack has none, or no policy.
+    package var copiedDatabases: StackDatabases?
 
     /// The estate's databases that the stack can write to.
     package var items: [BackupItem] {
@@ -101,6 +103,7 @@ extension StackUpdates {
         self.init(stack: stack.name, policy: spec.update, rule: spec.updateRule, units: Self.grouping(updated))
         fixedUnits = fixed.isEmpty ? nil : Self.grouping(fixed)
         items = stack.databases(in: estate)
+        if hasPolicy { copiedDatabases = StackDatabases(of: stack, in: estate) }
         own = updated.filter { estate.owns(image: $0.image) }.map(\.name)
         watches = PageCheck.watches(on: spec.routes.map(\.key.description), in: estate)
     }

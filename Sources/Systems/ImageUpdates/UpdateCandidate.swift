@@ -3,6 +3,11 @@ package struct UpdateCandidate: Sendable {
     package var unit: UpdateUnit
     package var offer: ImageUpdateState.Offer
 
+    package init(unit: UpdateUnit, offer: ImageUpdateState.Offer) {
+        self.unit = unit
+        self.offer = offer
+    }
+
     /// Orders updates by priority: manual requests, then the operator's own images, then stateless services, then the
     /// longest wait.
     func precedes(_ other: UpdateCandidate) -> Bool {

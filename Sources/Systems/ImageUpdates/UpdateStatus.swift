@@ -14,6 +14,8 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
         /// The reason why the update needs the operator's approval.
         package var caution: String?
         package var isAsked: Bool
+        /// The result of the update's rehearsal on a copy, once there is one.
+        package var rehearsal: String?
     }
 
     package struct Last: Sendable, Equatable, Codable {
@@ -67,7 +69,8 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
                 since: offer.since,
                 link: offer.link,
                 caution: choice.caution(unit, offer),
-                isAsked: offer.isAsked
+                isAsked: offer.isAsked,
+                rehearsal: offer.trial?.result
             )
             state = choice.memory.refusal(of: offer.image, in: stack) == nil ? .waiting : .refused
             reason = choice.reason(unit, offer) ?? problem ?? "this update is ready to run"

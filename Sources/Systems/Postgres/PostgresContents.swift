@@ -20,7 +20,7 @@ package struct PostgresContents: Sendable, Equatable, Codable {
         package var name: String
         var mayLogIn = true
         /// The roles whose privileges it has, sorted.
-        var groups: [String] = []
+        package var groups: [String] = []
         /// The role's connection limit, if it has one.
         var connections: Int?
     }

@@ -47,7 +47,7 @@ package struct PostgresLogin: Sendable {
     ) -> Command {
         let settings = user == PostgresNames.superuser && !isInteractive ? Self.superuserOptions : []
         let session = [
-            "PGPORT=\(PostgresSpec.serverPort)", "PGDATABASE=\(database)", "PGUSER=\(user)", "PGCONNECT_TIMEOUT=4",
+            "PGPORT=\(installation.port)", "PGDATABASE=\(database)", "PGUSER=\(user)", "PGCONNECT_TIMEOUT=4",
             "PGCLIENTENCODING=UTF8", "PGOPTIONS=\(settings.map { "-c \($0)" }.joined(separator: " "))",
         ]
         return installation.command(variables + session + [installation.path(of: program)] + arguments)
@@ -68,6 +68,7 @@ package struct PostgresInstallation: Sendable, Codable {
     /// The directory with the data and the archive.
     package var home = PostgresNames.home
     package var sockets = PostgresNames.sockets
+    package var port = PostgresSpec.serverPort
     /// The file with the ``PostgresCluster``.
     package var config = PostgresNames.config
     package var user = PostgresNames.superuser

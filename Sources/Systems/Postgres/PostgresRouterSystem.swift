@@ -15,6 +15,8 @@ package enum PostgresRouterSystem: System {
     private static let authority = "\(directory)/ca.pem"
     private static let certificate = "\(directory)/cert.pem"
     private static let key = "\(directory)/key.pem"
+    /// The certificate that applications see, and its key.
+    package static let identity = [certificate, key]
     private static let socketPath = "/etc/systemd/system/\(socketUnit)"
     private static let servicePath = "/etc/systemd/system/trivet-postgres-router.service"
 

@@ -11,6 +11,8 @@ extension Docker.Client {
         _ = try await call(.post, "/networks/create", body: Array(JSONEncoder().encode(request)))
     }
 
+    package func remove(network name: String) async throws { _ = try await call(.delete, "/networks/\(name)") }
+
     /// Returns the IDs of the networks that a container is attached to.
     package func networkIDs(ofContainer id: String) async throws -> [String] {
         let container: JSONValue = try await get("/containers/\(id)/json")

@@ -1,4 +1,6 @@
+import DataStores
 import Engines
+import FoundationEssentials
 import Hosts
 import Planning
 import Systems
@@ -9,52 +11,48 @@ import Systems
 struct Rehearsal {
     private let context: MoveContext
     private let docker: Docker.Client
-    private let space: RehearsalSpace
+    var paths: CopyPaths
 
-    init(
-        _ context: MoveContext,
-        docker: Docker.Client = Docker.Client(deadline: .seconds(60)),
-        space: RehearsalSpace? = nil
-    ) {
+    init(_ context: MoveContext, docker: Docker.Client = Docker.Client(deadline: .seconds(60))) {
         self.context = context
         self.docker = docker
-        self.space = space ?? RehearsalSpace(context: context)
+        paths = CopyPaths(StackCopy.name(of: context.request.app, for: .rehearsal))
     }
 
     func run() async throws -> RehearsalReport {
         let old = try await OldPages(context)
-        try await removeLeftovers()
-        let containers = RehearsalContainers(context: context, docker: docker)
-        let lease = Task { await containers.renewLeases() }
-        let outcome = await Result.of { try await rehearse(with: old, in: containers) }
-        lease.cancel()
-        let removal = await Result.of { try await removeLeftovers() }
-        let report = try outcome.get()
-        try removal.get()
+        let log = JobLog { [context] in context.say("  \($0)") }
+        var report = RehearsalReport()
+        let began: Duration = context.time.now()
+        do {
+            try await CopyRun(context.rehearsedCopy, docker: docker, log: log).with { stage in
+                context.report("rehearsal: data copied", since: began)
+                report = try await rehearse(with: old, on: stage)
+            }
+        } catch let failure as JobFailure {
+            throw Failure(.failed, "copying the data for the rehearsal failed", words: failure.words, next: MoveContext.again)
+        }
         return report
     }
 
     /// Removes the copy. It does nothing if there is none.
-    func removeLeftovers() async throws { try await space.remove() }
+    func removeLeftovers() async throws { try await CopyRemoval(paths, docker: docker).run() }
 
-    private func rehearse(with old: OldPages, in containers: RehearsalContainers) async throws -> RehearsalReport {
-        let move = context.request
-        try await space.create()
-        let models = try await containers.models()
-        let copies = try await space.copy(volumes: models.flatMap(\.mounts).compactMap(\.source))
-        let services = RehearsalServices(
-            app: move.app,
-            node: try await docker.info().swarm?.nodeID ?? "",
-            copies: copies
-        )
-        let gateway = try await containers.startGateway(services)
-        let database = RehearsalDatabase(context: context, directory: "\(space.directory)/database")
-        if !move.plan.databases.isEmpty {
-            try await context.step("rehearsal: database copied") { try await database.start(behind: gateway) }
-        }
-        let failures = try await context.step("rehearsal: containers launched") {
-            try await containers.start(models, as: services)
-        }
+    /// Returns a checksum of the copies' file names and times. Logs, caches and sessions do not count, because merely
+    /// viewing a page changes them. Of an overlay, only the changed files are read.
+    func fingerprint() async throws -> String {
+        let script = #"""
+            find "$@" -xdev -mindepth 1 \( -name '*.log' -o -name log -o -name logs -o -name cache -o -name sessions \
+                -o -name tmp \) -prune -o ! -type d -printf '%p %s %C@\n' | cksum
+            """#
+        let command = Command("sh", ["-c", script, "sh", paths.files, paths.changes], timeout: 600)
+        return try await context.check(command.whileProgressing, "listing the rehearsal's files failed").output
+    }
+
+    private func rehearse(with old: OldPages, on stage: CopyRun.Stage) async throws -> RehearsalReport {
+        let (move, models, gateway) = (context.request, stage.models, stage.gateway)
+        let containers = RehearsalContainers(context: context, docker: docker)
+        let failures = try await context.step("rehearsal: containers launched") { try await containers.start(stage) }
         let copy = StartingCopy(context, hasDependencies: failures.isEmpty && models.count > 1) {
             try await containers.response(to: $0, through: gateway)
         }
@@ -62,7 +60,7 @@ struct Rehearsal {
             plan: move.rehearsal,
             old: { try await old.response(to: $0) },
             copy: { try await copy.response(to: $0) },
-            fingerprint: { try await space.fingerprint() + database.fingerprint() }
+            fingerprint: { try await fingerprint() + (stage.mariaDB?.fingerprint() ?? "") }
         )
         for front in old.frontPages where failures.isEmpty {
             if try await !old.response(to: front).head.isBroken { try await copy.wait(for: front) }
@@ -105,5 +103,15 @@ struct Rehearsal {
         guard withResponse.count < differences.count else { return differences }
         let crashes = try await containers.crashes()
         return crashes.isEmpty ? differences : crashes + withResponse
+    }
+}
+
+extension MoveContext {
+    /// The copy that a rehearsal starts.
+    var rehearsedCopy: StackCopy {
+        var copy = StackCopy(of: request.app, for: .rehearsal, on: request.host, at: Date())
+        let items: [BackupItem] = request.plan.databases.map { BackupItem(.database, $0) }
+        copy.databases = StackDatabases(items, accounts: request.rehearsal.accounts, address: request.rehearsal.serviceAddress)
+        return copy
     }
 }

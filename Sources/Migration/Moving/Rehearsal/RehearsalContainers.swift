@@ -1,3 +1,4 @@
+import DataStores
 import Engines
 import Escaping
 import Estate
@@ -6,58 +7,20 @@ import Systems
 
 /// Runs the containers of a throwaway copy, and sends requests to them.
 struct RehearsalContainers: Sendable {
-    /// The idle container through which the host's programs enter the copy's network.
-    struct Gateway {
-        let process: Int64
-
-        func inside(_ command: Command) -> Command {
-            var entering = command
-            entering.executable = "nsenter"
-            entering.arguments = ["-t", "\(process)", "-n", command.executable] + command.arguments
-            return entering
-        }
-    }
-
     private static let errorLines = 12
 
     let context: MoveContext
     let docker: Docker.Client
 
-    /// Returns the stack's services that take part in the rehearsal.
-    func models() async throws -> [Docker.Service] {
-        let all = try await docker.services(filters: ["label": ["\(Labels.stack)=\(context.request.app)"]])
-        return all.filter(RehearsalServices.includes)
-    }
-
-    /// Creates the network and its gateway, whose image consists of the host's `sleep` and its libraries.
-    func startGateway(_ services: RehearsalServices) async throws -> Gateway {
-        let script = #"files=$(ldd "$0" | grep -o '/[^ ]*') && tar -ch "$0" $files | docker import - "$1""#
-        let what = "creating the rehearsal's network failed"
-        let image = Command("sh", ["-c", script, RehearsalServices.gatewayProgram, RehearsalServices.gatewayImage])
-        try await context.check(image, what)
-        let network = RehearsalServices.networkArguments(around: context.request.rehearsal.serviceAddress)
-        try await context.check(Command("docker", network), what)
-        try await docker.create(service: services.gatewaySpec)
-        let problem = try await wait(for: RehearsalServices.gateway, of: "the network", mayEnd: false, seconds: 120)
-        let task = try await tasks(of: RehearsalServices.gateway).first(where: \.isServing)
-        guard let id = task?.status?.container?.id else {
-            throw Failure(.failed, what, words: problem, next: "check `trivet status`, then run the same command again")
-        }
-        let container: JSONValue = try await docker.get("/containers/\(id)/json")
-        return Gateway(process: container["State"]["Pid"].integer ?? 0)
-    }
-
     /// Starts a copy of each service, and returns a difference for each one that does not run.
-    func start(_ models: [Docker.Service], as services: RehearsalServices) async throws -> [PageDifference] {
-        for model in models {
-            let spec = try await docker.spec(service: model.id)
-            try await docker.create(service: services.spec(named: Self.copyName(of: model.spec.name), like: spec))
-        }
+    func start(_ stage: CopyRun.Stage) async throws -> [PageDifference] {
+        let models: [Docker.Service] = stage.models
+        for model in models { try await stage.start(model) }
         var failures: [PageDifference] = []
         for model in models {
             let name = model.spec.name
             let seconds = failures.isEmpty ? context.request.timeout : 1
-            let copy = Self.copyName(of: name)
+            let copy = context.rehearsedCopy.name(ofService: name)
             if let problem = try await wait(for: copy, of: name, mayEnd: model.mayEnd, seconds: seconds) {
                 failures.append(PageDifference(.start, subject: name, old: "runs", new: problem))
             }
@@ -72,7 +35,7 @@ struct RehearsalContainers: Sendable {
         let routed = Set(context.request.rehearsal.routes.map { "\(context.request.app)_\($0.service)" })
         var crashes: [PageDifference] = []
         for name in services ?? routed.sorted() {
-            let all = try await docker.tasks(filters: ["service": [Self.copyName(of: name)]])
+            let all = try await docker.tasks(filters: ["service": [context.rehearsedCopy.name(ofService: name)]])
             let failed = all.first { $0.status?.state == .failed && !ignored.contains($0.id) }
             guard let reason = failed?.terminalFailure else { continue }
             crashes.append(PageDifference(.start, subject: name, old: "runs", new: "crashes: \(reason)"))
@@ -85,7 +48,7 @@ struct RehearsalContainers: Sendable {
     func lastingCrashes(of services: [String]) async throws -> [PageDifference] {
         var early: Set<String> = []
         for name in services {
-            let all = try await docker.tasks(filters: ["service": [Self.copyName(of: name)]])
+            let all = try await docker.tasks(filters: ["service": [context.rehearsedCopy.name(ofService: name)]])
             for task in all where task.status?.state == .failed { early.insert(task.id) }
         }
         guard !early.isEmpty else { return [] }
@@ -98,9 +61,8 @@ struct RehearsalContainers: Sendable {
     func errorOutput(of services: [String]) async throws -> [String: [String]] {
         var output: [String: [String]] = [:]
         for name in services {
-            let all = try await docker.tasks(filters: ["service": [Self.copyName(of: name)]])
-            let task = all.first { $0.status?.state == .failed } ?? all.newest.first
-            guard let container = task?.status?.container?.id else { continue }
+            let service: String = context.rehearsedCopy.name(ofService: name)
+            guard let container = try await docker.tellingContainer(of: service) else { continue }
             let errors = try await context.run(Command("docker", ["logs", "--tail=1000", container])).errors
             let lines = errors.splitBytes(at: "\n").suffix(Self.errorLines).map { String($0.prefix(400)) }
             if !lines.isEmpty { output[name] = lines }
@@ -108,10 +70,10 @@ struct RehearsalContainers: Sendable {
         return output
     }
 
-    func response(to request: PageRequest, through gateway: Gateway) async throws -> PageResponse {
+    func response(to request: PageRequest, through gateway: CopyGatewayContainer) async throws -> PageResponse {
         guard let route = context.request.rehearsal.route(for: request) else { return PageResponse() }
         // A service that restarts gets another address, so each request looks it up.
-        let name = Self.copyName(of: "\(context.request.app)_\(route.service)")
+        let name = context.rehearsedCopy.name(ofService: "\(context.request.app)_\(route.service)")
         let all: [JSONValue] = try await docker.get("/tasks", query: docker.filters(["service": [name]]))
         let running = all.first { $0["Status"]["State"].text == "running" }
         guard let address = running?["NetworksAttachments"].items.first?["Addresses"].items.first?.text else {
@@ -120,24 +82,6 @@ struct RehearsalContainers: Sendable {
         let command = gateway.inside(request.command(container: address.bytes(before: "/"), route: route))
         let result = try await context.check(command, "requesting \(request.url) from the rehearsal's copy failed")
         return PageResponse(output: result.output, to: request)
-    }
-
-    /// Keeps the agent from removing the services as abandoned, until the task is cancelled.
-    func renewLeases() async {
-        var round = 0
-        while (try? await Task.sleep(for: .seconds(20))) != nil {
-            round += 1
-            // A lease outlasts several rounds, so the next round makes up for a failure.
-            let services = try? await docker.services(filters: ["label": [RehearsalServices.label]])
-            for service in services ?? [] {
-                try? await docker.setLabel(Labels.renewed, to: "\(round)", service: service.id)
-            }
-        }
-    }
-
-    /// The name contains a hash, because Swarm limits names to 63 characters.
-    private static func copyName(of service: String) -> String {
-        "\(RehearsalServices.gateway)-\(Digest.sha256(service).prefix(8))"
     }
 
     private func tasks(of service: String) async throws -> [Docker.Task] {
