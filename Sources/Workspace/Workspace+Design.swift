@@ -1,7 +1,7 @@
 import EngineTypes
 import Engines
 import Escaping
-import Estate
+package import Estate
 import FoundationEssentials
 import Hosts
 package import Planning
@@ -12,12 +12,19 @@ import Trust
 extension Workspace {
     /// The estate with its stacks and secrets, ready to be planned.
     ///
+    /// - Parameters:
+    ///   - estateText: another version of the estate file, to plan with instead.
+    ///   - moreSecrets: the secrets that only this version has.
     /// - Throws: ``InvalidEstate`` with the validation errors of all files.
-    package func intent(_ selection: Selection = Selection()) async throws -> Design {
-        let secrets = try await store.load()
+    package func intent(
+        _ selection: Selection = Selection(),
+        estateText: String? = nil,
+        moreSecrets: [String: Secret] = [:]
+    ) async throws -> Design {
+        let secrets = try await store.load().merging(moreSecrets) { stored, _ in stored }
         let read = ReadFiles(from: files(buildingFor: selection))
         let checked = EstateCheck.check(
-            estateText: try text(),
+            estateText: try estateText ?? text(),
             file: file,
             files: read.source,
             secretNames: Set(secrets.keys),

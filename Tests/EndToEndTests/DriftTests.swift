@@ -128,6 +128,45 @@ extension EndToEnd.Drift {
         }
     }
 
+    @Test func `a removed stack takes its data along, spares other edits, and comes back`() async throws {
+        let lab = try await Labs.shared.weather()
+        try await lab.restoring {
+            try lab.write("stacks/trial.yaml", Self.trial)
+            try lab.edit("trivet.yaml", "  databases:\n", "  databases:\n    trial: { password: !secret trial-db }\n")
+            try lab.append("\n  trial: { compose: stacks/trial.yaml, routes: { trial.example: app:80 } }\n")
+            try await lab.succeed("secret", "set", "trial-db", input: "of-the-trial")
+            try await lab.succeed("apply", "--yes")
+            try await lab.succeed("exec", "trial_app", "--", "sh", "-c", "echo precious > /data/note")
+            try await lab.succeed(
+                "db",
+                "shell",
+                "trial",
+                input: "CREATE TABLE notes (id INT PRIMARY KEY) SELECT 4711 id"
+            )
+            try lab.edit("trivet.yaml", "BANNER: The weather", "BANNER: No weather")
+            let estate = try lab.read("trivet.yaml")
+
+            try await lab.succeed("remove", "trial", "--yes").says("trial_data", "database trial", "secret trial-db")
+            try await Self.answers(["trial.example": 404], of: lab)
+            try await lab.succeed("secret", "list").doesNotSay("trial")
+            try await lab.trivet("plan", "--exit-code").expect(3).says("stack site")
+            try lab.edit("trivet.yaml", "  databases:\n", "  databases:\n    trial: { password: !secret blog-db }\n")
+            try await lab.trivet("plan").says("belongs to the removed stack trial")
+            try lab.edit("trivet.yaml", "    trial: { password: !secret blog-db }\n", "")
+
+            let listing = try await lab.trivet("remove", "trial", "--undo", "--removed", "never").words
+            let time = try #require(listing.split(whereSeparator: \.isWhitespace).last { $0.hasSuffix("Z") })
+            try await lab.succeed("remove", "trial", "--undo", "--removed", String(time))
+            #expect(try lab.read("trivet.yaml") == estate)
+            try await lab.succeed("apply", "--yes")
+            try await lab.succeed("exec", "trial_app", "--", "cat", "/data/note").says("precious")
+            try await lab.succeed("db", "shell", "trial", input: "SELECT id FROM notes").says("4711")
+            try await lab.succeed("remove", "trial", "--yes")
+            try await lab.succeed("plan", "--exit-code")
+            try await lab.succeed("db", "drop", "trial", "--confirm", "trial")
+        }
+    }
+
     @Test func `a changed service address replaces the old one`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {

@@ -163,6 +163,10 @@ package struct CommandExample: Sendable {
             lines: ["add SOURCE --allow-path PATH"]
         ),
         Self(
+            test: "a removed stack takes its data along, spares other edits, and comes back",
+            lines: ["remove NAME --yes", "remove NAME --undo --removed TIME"]
+        ),
+        Self(
             test: "the estate is healthy after its certificate authority is replaced",
             lines: ["authority renew --yes"]
         ),

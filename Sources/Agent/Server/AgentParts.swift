@@ -56,6 +56,11 @@ struct AgentParts {
             StandbyImagesPart(context: context, store: imageUpdates.store, space: space.spaceGuard),
             RegistryPart(context, volumes: volumes.files),
             BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),
+            RemovalPart(
+                context: context,
+                isWriter: { await writer.writer == context.settings.host },
+                isPrimary: { postgres.report.value?.server?.isPrimary == true }
+            ),
             BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == context.settings.host }),
         ]
     }

@@ -39,7 +39,7 @@ package struct TrivetCommand: AsyncParsableCommand {
             name: "Deployment",
             subcommands: [
                 AddCommand.self, DeployCommand.self, RollbackCommand.self, ImageCommand.self, UpdateCommand.self,
-                TokenCommand.self,
+                TokenCommand.self, RemoveCommand.self,
             ]
         ),
         CommandGroup(

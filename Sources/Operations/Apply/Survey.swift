@@ -84,6 +84,7 @@ package struct Survey: Sendable {
         plan.obstacles += differences.obstacles + AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
         plan.obstacles += await RetiredKeys.obstacles(to: plan, in: design, hosts)
+        plan.obstacles += await DatabaseTrash.obstacles(to: plan, of: design.estate, hosts)
         if let refusal = await RecoveryCheck.refusal(of: design, hosts) { plan.obstacles.append(refusal) }
         let rules = await RuleCheck.run(design, on: hosts)
         plan.obstacles += rules.failures
@@ -206,8 +207,10 @@ enum DeployedStacks: Sendable {
             guard isFresh else { return .unknown(await whyNoManager(hosts, seen: seen)) }
             return .known(items, items.map { _ in Stack.absent })
         }
-        let isWhole = selection.hasEstate && selection.has(StacksSystem.name) && selection.stack == nil
-        async let listed: [Docker.Service] = isWhole ? hosts.docker(on: manager).services() : []
+        // `trivet remove` selects a single stack that the design does not have.
+        let isDeployment: Bool = selection.stack != nil && !design.stacks.isEmpty
+        let mayRemove: Bool = selection.hasEstate && selection.has(StacksSystem.name) && !isDeployment
+        async let listed: [Docker.Service] = mayRemove ? hosts.docker(on: manager).services() : []
         let first = try await hosts.observe(items.map(\.resource), on: manager)
         let (pinned, observed) = try await RunningImages.pinning(items, first, on: manager, hosts)
         let services: [Docker.Service]

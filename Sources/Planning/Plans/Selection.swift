@@ -3,7 +3,7 @@ package struct Selection: Sendable, Equatable {
     package var only: Set<SystemName>
     package var skip: Set<SystemName>
     package var hosts: Set<String>
-    /// The single stack that `trivet deploy` deploys. Other stacks are neither inspected nor removed.
+    /// The single stack that is deployed or removed. Other stacks are neither inspected nor removed.
     package var stack: String?
     /// Whether new hosts may have less memory than Trivet requires.
     package var allowsLowMemory = false

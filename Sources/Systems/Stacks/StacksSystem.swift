@@ -49,7 +49,8 @@ package enum StacksSystem: System {
     /// Returns removal items for the deployed stacks that have the estate's label but are no longer in the estate file.
     package static func departed(_ services: [Docker.Service], from design: Design) -> [Item] {
         let own = services.filter { $0.spec.labels?[Labels.estate] == design.estate.name }
-        let labelled: [String] = own.compactMap { $0.spec.labels?[Labels.stack] }
+        let all: [String] = own.compactMap { $0.spec.labels?[Labels.stack] }
+        let labelled: [String] = all.filter { design.selection.stack == nil || design.selection.stack == $0 }
         return Set(labelled).subtracting(design.stacks.map(\.name)).sorted().map { stack in
             let target = ResourceID(kind: Stack.kind, name: stack)
             let caution = "its containers stop; its volumes stay"

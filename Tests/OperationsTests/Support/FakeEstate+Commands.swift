@@ -41,6 +41,8 @@ extension FakeEstate {
         " trivet-retired-keys ",
         " trivet-database-volumes ",
         "'allowsConnections', datallowconn",
+        "HEX(schema_comment)",
+        "shobj_description(",
     ]
 
     /// Fails the test unless the command is known. The workflow continues, so that one run shows every unknown command.

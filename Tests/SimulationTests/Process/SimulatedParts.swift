@@ -19,7 +19,7 @@ enum SimulatedParts {
         "AgentStops", "MeshPart", "EdgePart", "FsyncGuardPart", "SpacePart", "ContainersPart", "OldCopiesPart",
         "PagesPart", "LogsPart", "TunnelPart", "DNSRecordsPart", "RequestsPart", "MonitoringPart", "JobsPart",
         "ConsolePart", "ImageUpdatesPart", "StandbyImagesPart", "RegistryPart", "BackupsPart",
-        "CopiesPart", "UpdateTrialsPart",
+        "RemovalPart", "CopiesPart", "UpdateTrialsPart",
     ]
 
     /// Returns the parts to start, and throws if the agent lacks a part or has an unknown one.

@@ -1,0 +1,88 @@
+import Escaping
+import Estate
+import FoundationEssentials
+import Systems
+import Trust
+
+/// The record from which a removal is finished or undone. It is one of Trivet's own secrets, next to copies of the
+/// stack's secrets, so that it is encrypted and reaches other checkouts and the backups.
+struct RemovedStack: Sendable, Equatable, Codable {
+    struct Volume: Sendable, Equatable, Codable {
+        var name: String
+        /// The host that stores the volume, or nil with Ceph.
+        var host: String?
+        /// The time of the newest volume of this name that was already in the trash.
+        var earlier = 0
+        /// The time in the name of this volume in the trash, once the removal has finished.
+        var removed: Int?
+
+        var title: String { "the volume \(name)" + (host.map { " on \($0)" } ?? "") }
+
+        /// Ignores the host if the estate has moved to Ceph meanwhile.
+        func isNamed(_ other: String, on place: String?) -> Bool {
+            other == name && (host == nil || place == nil || place == host)
+        }
+
+        func exists(in all: EstateVolumes) -> Bool { all.volumes.contains { isNamed($0.name, on: $0.host) } }
+
+        /// Finds this volume in the trash, without comparing the clocks of different machines.
+        func trashed(in all: EstateVolumes) -> RemovedVolume? {
+            let later: [RemovedVolume] = all.removed.filter { isNamed($0.name, on: $0.host) && $0.seconds > earlier }
+            return later.filter { removed == nil || $0.seconds == removed }.min { $0.seconds < $1.seconds }
+        }
+    }
+
+    private static let prefix = SecretStore.ownPrefix + "removed/"
+
+    var stack: String
+    /// The Unix time at which the removal began.
+    var time: Int
+    /// The Unix time at which the first of the data is deleted, or nil until the removal has finished.
+    var until: Int?
+    /// The estate file before the removal.
+    var estateFile = ""
+    var entries: [EstateEntry] = []
+    var secrets: [String] = []
+    var volumes: [Volume] = []
+    var databases: [DatabaseTrash.Object] = []
+
+    private var key: String { "\(Self.prefix)\(stack)/\(time)" }
+
+    /// The value of `--removed` that selects this removal.
+    var timeText: String { Date(timeIntervalSince1970: Double(time)).ISO8601Format() }
+
+    func isExpired(now: Int) -> Bool { (until ?? Int.max) <= now }
+
+    /// Returns the records among the secrets, oldest first.
+    static func all(in store: [String: Secret]) -> [RemovedStack] {
+        let records: [RemovedStack] = store.compactMap { (name: String, value: Secret) -> RemovedStack? in
+            guard name.hasBytePrefix(prefix) else { return nil }
+            let record = try? JSONDecoder().decode(RemovedStack.self, from: Data(value.reveal().utf8))
+            return record?.key == name ? record : nil
+        }
+        return records.sorted { $0.time < $1.time }
+    }
+
+    /// Returns the stack's secrets under their own names.
+    func savedSecrets(in store: [String: Secret]) -> [String: Secret] {
+        secrets.reduce(into: [:]) { $0[$1] = store["\(key)/\($1)"] }
+    }
+
+    /// Stores the record, and a copy of each secret that has none yet.
+    func save(in store: inout [String: Secret]) {
+        for name in secrets where store["\(key)/\(name)"] == nil { store["\(key)/\(name)"] = store[name] }
+        store[key] = Secret(StatusCoding.encoder().text(self))
+    }
+
+    /// Deletes the secrets that have an identical copy, unless the estate file has come to use them again.
+    func deleteSecrets(from store: inout [String: Secret], except used: [String]) {
+        for (name, copy) in savedSecrets(in: store) where store[name] == copy && !used.contains(name) {
+            store[name] = nil
+        }
+    }
+
+    func forget(in store: inout [String: Secret]) {
+        for name in secrets { store["\(key)/\(name)"] = nil }
+        store[key] = nil
+    }
+}
