@@ -3,7 +3,8 @@ package import Systems
 package enum ImageUpdatesAPI {
     package static let list = AgentRoute<NoContent, [UpdateStatus]>(.get, "/v1/updates")
     /// Checks the registries for new images, then lists the update status. The query parameter `name` limits the check
-    /// to a stack or service, and `tags=true` also looks for higher tags.
+    /// to a stack or service. `fixed=true` includes the images that only a deployment changes, and `recent=true` accepts
+    /// recent results.
     package static let check = AgentRoute<NoContent, [UpdateStatus]>(.post, "/v1/updates/check")
     package static let request = AgentRoute<ImageUpdateRequest, [UpdateStatus]>(
         .post,

@@ -119,6 +119,23 @@ import Testing
         #expect(try await fixture.look().memory.offers.isEmpty)
     }
 
+    @Test func `an image is not current until its tags are listed, nor if one of them is higher`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.control(["tags": ["1.2": "16", "1.9": "a", "2.0": "b"]])
+        let store = UpdateStore(docker: .patient(fixture.swarm.path), registry: nil, directory: fixture.directory)
+        let watch = RegistryPoller(store: store, own: nil, deadline: .seconds(60)) { _ in nil }
+        let unit = try await store.units()[0]
+        let choice = UpdateChoice(memory: try await store.read(), now: Date(), zone: 0)
+        let plain = UpdateStatus(unit, choice, problem: nil, progress: nil)
+        let before: UpdateStatus = await watch.addingTags(of: unit, to: plain)
+        await watch.listTags(of: [unit], olderThan: .zero)
+        let after: UpdateStatus = await watch.addingTags(of: unit, to: plain)
+        #expect(before.state == .unchecked)
+        #expect(after.state == .outdated)
+        #expect(after.higherVersions == "version 1.9 and the new major version 2.0")
+        #expect(try await fixture.control()["pulls"] == 0)
+    }
+
     @Test func `the highest tag of a range is found over several pages`() async throws {
         let fixture = try await Fixture(tags: "1.x")
         try await fixture.control([

@@ -54,8 +54,9 @@ struct ImageUpdatesPart: AgentPart {
         router.serve(ImageUpdatesAPI.settings) { _ in store.stacks }
         router.serve(ImageUpdatesAPI.list) { _ in try await statuses() }
         router.serve(ImageUpdatesAPI.check) { call in
-            try await check(call.query("name"), listsTags: call.query("tags") == "true")
-            return try await statuses(withFixed: false)
+            let withFixed: Bool = call.query("fixed") == "true"
+            try await check(call.query("name"), withFixed: withFixed, acceptsRecent: call.query("recent") == "true")
+            return try await statuses(withFixed: withFixed)
         }
         router.serve(ImageUpdatesAPI.request) { call in
             let request = try await call.body()
@@ -85,18 +86,26 @@ struct ImageUpdatesPart: AgentPart {
         }
     }
 
-    private func check(_ name: String?, listsTags: Bool) async throws {
-        try await store.change { $0.refusedLogins = [:] }
-        let units = try await store.units().filter { (unit: UpdateUnit) -> Bool in
+    /// - Parameter acceptsRecent: whether to rely on the polling and on the last minute's results. A rejected login is
+    ///   then not tried again.
+    private func check(_ name: String?, withFixed: Bool, acceptsRecent: Bool) async throws {
+        if !acceptsRecent { try await store.change { $0.refusedLogins = [:] } }
+        var all: [UpdateUnit] = try await store.units()
+        if withFixed { all += try await store.fixedUnits() }
+        let units = all.filter { (unit: UpdateUnit) -> Bool in
             guard let name else { return true }
             return unit.settings.stack == name || unit.services.contains { $0.spec.name == name }
         }
-        await controller.starter.watch.look(at: units)
-        if listsTags { await controller.starter.watch.lookForHigherTags(of: units) }
-        controller.offered.raise()
+        let watch: RegistryPoller = controller.starter.watch
+        let age: Duration = acceptsRecent ? .seconds(60) : .zero
+        let due: [UpdateUnit] = units.filter { !$0.isFixed && !(acceptsRecent && $0.isPolled) }
+        await watch.look(at: due, olderThan: age)
+        if !due.isEmpty { controller.offered.raise() }
+        await watch.listTags(of: units, olderThan: age)
     }
 
-    /// - Parameter withFixed: whether to include the units that cannot be updated, but have a deployment to roll back.
+    /// - Parameter withFixed: whether to include the units that cannot be updated, but have newer tags or a
+    ///   deployment to roll back.
     private func statuses(withFixed: Bool = true) async throws -> [UpdateStatus] {
         // The estate's status takes seconds, in which an update may begin. The record of updates is therefore read after
         // the services, because a new image without its record would look like a finished update.
@@ -105,15 +114,13 @@ struct ImageUpdatesPart: AgentPart {
         if withFixed { units += try await store.fixedUnits() }
         choice.memory = try await store.read()
         let watch = controller.starter.watch
-        let higherTags = await watch.higherTags
         let progress = await store.progress
         var statuses: [UpdateStatus] = []
         for unit in units {
             let problem = await watch.problem(of: unit)
             var status = UpdateStatus(unit, choice, problem: problem, progress: progress[unit.name])
-            let higher: String? = higherTags[unit.lead.origin.tag ?? ""]
-            if higher != ImageReference(status.new?.image ?? "").version { status.higherTag = higher }
-            if !unit.isFixed || status.last != nil { statuses.append(status) }
+            status = await watch.addingTags(of: unit, to: status)
+            if !unit.isFixed || status.last != nil || status.higherTag != nil { statuses.append(status) }
         }
         return statuses
     }

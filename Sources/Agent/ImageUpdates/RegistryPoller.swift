@@ -9,6 +9,15 @@ import Timeouts
 /// Polls registries for the current digests of the estate's image tags. Requests to one registry run in sequence, so
 /// wrong credentials are tried only once.
 actor RegistryPoller {
+    /// The result of listing a repository's tags.
+    private struct TagListing {
+        var at: Duration
+        var tags: NewerTags?
+        var problem: String?
+    }
+
+    /// The interval at which the tags of polled images are listed. A list expires after twice that time.
+    static let tagInterval = Duration.seconds(6 * 3600)
     /// A registry counts as unreachable if this many images fail at the start of a round.
     private static let failureLimit = 3
     private static let cacheLimit = 500
@@ -28,8 +37,8 @@ actor RegistryPoller {
     private(set) var problems: [String: String] = [:]
     /// The time of the last successful check, with the same keys.
     private var checks: [String: Duration] = [:]
-    /// The highest tag of the same form in the registry, keyed by a running `name:tag`.
-    private(set) var higherTags: [String: String] = [:]
+    /// The last list of tags, with the same keys.
+    private var listings: [String: TagListing] = [:]
 
     init(
         store: UpdateStore,
@@ -45,8 +54,9 @@ actor RegistryPoller {
         self.local = local
     }
 
-    func look(at all: [UpdateUnit]) async {
-        let units = all.filter { $0.settings.policy != .token }
+    /// - Parameter age: skips the images that have been checked within this time.
+    func look(at all: [UpdateUnit], olderThan age: Duration = .zero) async {
+        let units = all.filter { $0.settings.policy != .token && isDue($0, last: checks[$0.name], age: age) }
         await withDiscardingTaskGroup { group in
             for (server, units) in Dictionary(grouping: units, by: \.lead.origin.server) {
                 group.addTask {
@@ -63,16 +73,72 @@ actor RegistryPoller {
         if unit.isFixed { return "the service has `update: off`, or a digest in its `image`" }
         if let problem = problems[unit.name] { return problem }
         let isChecked: Bool = checks[unit.name].map { time.now() - $0 < Self.checkValidity } ?? false
-        return (unit.settings.policy != .off || isChecked) ? nil : "not checked; run `trivet update --check`"
+        return (unit.settings.policy != .off || isChecked) ? nil : "not checked; run `trivet update`"
     }
 
-    /// Finds the highest version of each third-party image. A list of tags does not count as a pull.
-    func lookForHigherTags(of units: [UpdateUnit]) async {
-        let checked: [UpdateUnit] = units.filter { !$0.isOwn && problems[$0.name] == nil }
-        let images: [ImageReference] = checked.map(\.lead.origin).filter { TagRange.Version($0.version) != nil }
-        for image in images {
-            let listed: [String]? = try? await with(image.server) { try await $0.tags(of: image.path) }
-            higherTags[image.tag ?? ""] = TagRange("x")?.newer(among: listed ?? [], than: image.version).first
+    /// Lists the tags of each image that has a version number. A list of tags does not count as a pull.
+    ///
+    /// - Parameter age: skips the images whose tags have been listed within this time.
+    func listTags(of all: [UpdateUnit], olderThan age: Duration) async {
+        let units = all.filter { (unit: UpdateUnit) -> Bool in
+            let image: ImageReference = unit.lead.origin
+            guard NewerTags.canExist(for: image), pauses[image.server] == nil else { return false }
+            guard let last = listings[unit.name] else { return true }
+            let hasMoved: Bool = last.tags != nil && last.tags?.after(image) == nil
+            return hasMoved || isDue(unit, last: last.at, age: age)
+        }
+        await withDiscardingTaskGroup { group in
+            for (server, units) in Dictionary(grouping: units, by: \.lead.origin.server) {
+                group.addTask { await self.listTags(of: units, on: server) }
+            }
+        }
+    }
+
+    /// Adds a unit's newer tags to its status, or the reason why they are unknown.
+    func addingTags(of unit: UpdateUnit, to plain: UpdateStatus) -> UpdateStatus {
+        let image: ImageReference = unit.lead.origin
+        guard NewerTags.canExist(for: image) else { return plain }
+        var status = plain
+        let listing: TagListing? = listings[unit.name]
+        let isFresh: Bool = listing.map { time.now() - $0.at < Self.tagInterval * 2 } ?? false
+        if let newer = listing?.tags?.after(image), isFresh || !newer.isEmpty {
+            status.note(newerTags: newer)
+        } else {
+            status.note(tagProblem: listing?.problem ?? "newer tags have not been looked for; run `trivet update`")
+        }
+        return status
+    }
+
+    /// The estate's own registry has no rate limit, so its images are always due.
+    private func isDue(_ unit: UpdateUnit, last: Duration?, age: Duration) -> Bool {
+        guard let last, unit.lead.origin.server != own else { return true }
+        return time.now() - last >= age
+    }
+
+    /// Stops asking a registry that rejects the login, limits requests or keeps failing.
+    private func listTags(of units: [UpdateUnit], on server: String) async {
+        var failures = 0
+        var problem: String?
+        for unit in units {
+            let image: ImageReference = unit.lead.origin
+            var tags: NewerTags?
+            if failures < Self.failureLimit {
+                do {
+                    let listed: [String] = try await with(server) { try await $0.tags(of: image.path) }
+                    tags = NewerTags(than: image, among: listed)
+                    failures = 0
+                } catch {
+                    let failure: Registry.Failure = (error as? Registry.Failure) ?? .unreachable("\(error)")
+                    let cause: String = RegistryBackoff(failure, of: server, after: nil, now: .zero).words
+                    problem = "its tags cannot be listed: \(cause)"
+                    switch failure {
+                    case .missing: break
+                    case .unreachable: failures += 1
+                    case .loginRefused, .limited: failures = Self.failureLimit
+                    }
+                }
+            }
+            listings[unit.name] = TagListing(at: time.now(), tags: tags, problem: tags == nil ? problem : nil)
         }
     }
 

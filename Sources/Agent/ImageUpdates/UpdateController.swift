@@ -60,10 +60,10 @@ struct UpdateController: CancellableService {
     private func pollEstateRegistry() async {
         await lead("checking the estate's registry", wokenBy: pushed) {
             let before = await store.known?.offers
-            await starter.watch.look(
-                at: try await store.polledUnits().filter { $0.lead.origin.server == context.settings.registry }
-            )
+            let units = try await store.polledUnits().filter { $0.lead.origin.server == context.settings.registry }
+            await starter.watch.look(at: units)
             if await store.known?.offers != before { offered.raise() }
+            await starter.watch.listTags(of: units, olderThan: RegistryPoller.tagInterval)
             try await time.sleep(Pause.ownRegistryCooldown)
             return Pause.ownRegistry
         }
@@ -80,6 +80,7 @@ struct UpdateController: CancellableService {
             if isFull { nextFullCheck = time.now() + Pause.foreignImages }
             await starter.watch.look(at: units)
             offered.raise()
+            await starter.watch.listTags(of: units, olderThan: RegistryPoller.tagInterval)
             try await time.sleep(Pause.hookCooldown)
             return Pause.otherRegistries
         }

@@ -12,10 +12,10 @@ struct UpdateCommand: AsyncParsableCommand {
         abstract: "List, apply, skip or roll back image updates.",
         discussion: """
             A third-party image changes only through an update or a new `image` line. These commands need no update
-            policy, but leave out services with `update: off`.
+            policy. A service with `update: off` is never changed.
 
             EXAMPLES
-              trivet update --check
+              trivet update
               trivet update apply site_web
               trivet update skip site_web
               trivet update rollback blog_web --with-data
@@ -26,8 +26,11 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List pending image updates and why they are waiting.",
+            abstract: "List the newer versions of all images, and why updates are waiting.",
             discussion: """
+                The command asks the registries, and needs no configuration. An image is `outdated` if its registry has a
+                higher tag of the same form, such as 17-alpine for 16-alpine.
+
                 EXAMPLES
                   trivet update list
                   trivet update list site --check
@@ -38,7 +41,7 @@ struct UpdateCommand: AsyncParsableCommand {
         @OptionGroup var estate: EstateOption
         @Argument(help: "Include only this stack or service.", completion: .estate(.stacks, .services)) var name:
             String?
-        @Flag(help: "Check the registries for new images first.") var check = false
+        @Flag(help: "Also check the images that were checked recently, and retry rejected logins.") var check = false
         @Flag(help: "Do the same as `trivet update apply`.") var now = false
         @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
         /// The console passes an ``UpdateStatus/approvalCode`` here in place of `--yes`.
@@ -51,7 +54,12 @@ struct UpdateCommand: AsyncParsableCommand {
 
         func run() async throws {
             let units = try await UpdateClient.with(estate.context(assumeYes: yes || approval != nil)) { client in
-                var units = try await client.units(name, checks: check || now, listsTags: check)
+                var units: [UpdateStatus]
+                if now {
+                    units = try await client.units(name, checks: true)
+                } else {
+                    units = try await client.survey(name, acceptsRecent: !check)
+                }
                 if let approval { for unit in units { try unit.checkApproval(approval) } }
                 for index in units.indices where now { units[index] = try await client.take(units[index]) }
                 return units

@@ -8,8 +8,11 @@ extension UpdateStatus: Listable {
 
     var cells: [String] {
         let words = reason.map { state == .refused ? $0 : "\(state): \($0)" } ?? "\(state)"
+        let major: String = isHigherMajor == true ? " (major)" : ""
+        let higher: String? = higherTag.map { "\(ImageReference(image).version) → \($0)\(major)" }
+        let change: String = new?.change ?? higher ?? "-"
         return [
-            services.joined(separator: ", "), ImageReference.short(image), new?.change ?? "-",
+            services.joined(separator: ", "), ImageReference.short(image), change,
             new.map { LocalTime.text($0.since) } ?? "-", words,
         ]
     }
@@ -18,7 +21,7 @@ extension UpdateStatus: Listable {
     var remarks: [String] {
         [
             new?.link.map { "what changed: \($0)" },
-            higherTag.map { "the registry also has version \($0); to deploy it, change `image` in the Compose file" },
+            higherVersions.map { "the registry has \($0); to upgrade, change `image` in the Compose file" },
             last.flatMap { last in last.outcome.map { "last update, \(LocalTime.text(last.began)): \($0)" } },
         ]
         .compactMap { $0.map { "\(name): \(Terminal.visible($0))" } }

@@ -33,8 +33,10 @@ struct UpdatesPage: Page {
     /// Describes the new image, its warning, the reason why it waits, and the result of the last update.
     static func state(_ update: UpdateStatus) -> [HTML] {
         var lines: [HTML] = []
-        if let tag = update.higherTag {
-            lines.append("The registry also has version \(tag). To deploy it, change the Compose file.")
+        if let versions = update.higherVersions {
+            lines.append(
+                PageText.warning("The registry has \(versions). To upgrade, change `image` in the Compose file.")
+            )
         } else if update.state == .current {
             lines.append(PageText.good("up to date"))
         }

@@ -47,10 +47,22 @@ package struct UpdateClient: Workflow {
     /// - Parameters:
     ///   - name: a stack or service name, or nil for all.
     ///   - checks: whether to check the registries for new images first.
-    ///   - listsTags: whether that check also looks for versions that need a new `image` line.
-    package func units(_ name: String?, checks: Bool = false, listsTags: Bool = false) async throws -> [UpdateStatus] {
-        let check = ImageUpdatesAPI.check.query("name", name).query("tags", listsTags)
+    package func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
+        let check = ImageUpdatesAPI.check.query("name", name)
         let all: [UpdateStatus] = try await checks ? ask(check, within: 300) : ask(ImageUpdatesAPI.list)
+        return try select(name, from: all)
+    }
+
+    /// Asks the registries for newer versions of the matching images, including those that cannot be updated.
+    ///
+    /// - Parameter acceptsRecent: whether the agent may skip the images that it has checked recently.
+    package func survey(_ name: String?, acceptsRecent: Bool) async throws -> [UpdateStatus] {
+        let check = ImageUpdatesAPI.check.query("name", name).query("fixed", true).query("recent", acceptsRecent)
+        let all: [UpdateStatus] = try await ask(check, within: 300)
+        return try select(name, from: all)
+    }
+
+    private func select(_ name: String?, from all: [UpdateStatus]) throws -> [UpdateStatus] {
         guard let name else { return all }
         let found = all.filter { $0.stack == name || $0.services.contains(name) }
         guard found.isEmpty else { return found }

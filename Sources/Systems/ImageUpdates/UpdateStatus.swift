@@ -4,7 +4,13 @@ package import FoundationEssentials
 
 /// The update status of services that share an image, as shown by `trivet update`.
 package struct UpdateStatus: Sendable, Equatable, Codable {
-    package enum State: String, Sendable, Codable { case current, waiting, refused, updating, unknown }
+    package enum State: String, Sendable, Codable {
+        case current, waiting, refused, updating, unknown
+        /// The running tag has no new image, but the registry has a higher tag of the same form.
+        case outdated
+        /// The running tag has no new image, and it is unknown whether the registry has a higher tag.
+        case unchecked
+    }
 
     package struct New: Sendable, Equatable, Codable {
         package var image: String
@@ -42,6 +48,10 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     package var new: New?
     /// The registry's highest tag of the same form, if only a new `image` line leads there.
     package var higherTag: String?
+    /// Whether ``higherTag`` is a new major version.
+    package var isHigherMajor: Bool?
+    /// The highest tag of the running major version, if ``higherTag`` is a new one.
+    package var higherMinorTag: String?
     /// The most recent update, or nil if a different image has been deployed since.
     package var last: Last?
 
