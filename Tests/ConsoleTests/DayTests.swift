@@ -92,7 +92,7 @@ struct DayTests {
     }
 
     @Test func `a container's CPU usage is computed from two samples`() {
-        var usage = Usage()
+        var usage = ProcessorUsage()
         func look(_ seconds: Double, _ time: Int) -> Double? {
             var container = ContainerStatus(
                 host: "kestrel",

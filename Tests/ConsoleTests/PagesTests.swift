@@ -55,7 +55,7 @@ struct PagesTests {
         let alert = AlertsReport.Alert(name: "x", severity: "critical", summary: hostile, next: hostile, since: now)
         let silence = AlertsReport.Silence(id: "1", what: hostile, who: hostile, why: hostile, until: now)
         let watch = AlertsReport.Watch(name: hostile, isWell: false, now: hostile, last: now)
-        return Snapshot(
+        var snapshot = Snapshot(
             status: EstateStatus(estate: "weather-watch", at: now, hosts: hosts, services: services, routes: routes),
             containers: containers,
             events: [
@@ -86,6 +86,14 @@ struct PagesTests {
             ),
             at: now
         )
+        var history = ReleaseHistory(stack: "site")
+        var release = Release(of: "site", by: ReleaseOrigin(.deployment, who: hostile), at: now)
+        release.changes = [hostile]
+        history.begin(release, over: [])
+        var record = StackRecord(databases: [BackupItem(.database, hostile)], mounts: [hostile], history: history)
+        record.rollbackTargets = [1]
+        snapshot.details.stacks = ["site": record]
+        return snapshot
     }()
 
     private static let pages: [any Page] = [
@@ -100,6 +108,7 @@ struct PagesTests {
                 lines: [hostile[...]]
             )
         ),
+        StacksPage(), StackPage(name: "site"), StackPage(name: hostile), ActionPage(action: .rollback, subject: "site"),
         ActionPage(action: .move, subject: "site_web"),
         ActionPage(action: .restore, subject: "volume/\(hostile)"), ActionPage(action: .scale, subject: hostile),
         RunPage(
@@ -216,23 +225,34 @@ struct PagesTests {
         #expect(Frame.render(ServicesPage(), whole, now: lost.at).text.contains("was their state 5 minutes ago"))
     }
 
-    @Test func `the first page shows services with missing tasks even in a very long list`() {
+    @Test func `the first page lists the stacks, and those with problems come first`() {
         var snapshot = Self.snapshot
+        snapshot.status.hosts.removeLast()
         snapshot.status.services = (1...300).map { number in
             let running = number == 250 ? 0 : 1
-            return ServiceStatus(id: "", stack: "s", service: "n\(number)", image: "", running: running, desired: 1)
+            return ServiceStatus(id: "", stack: "n\(number)", service: "web", image: "", running: running, desired: 1)
         }
-        var day = DailyMetrics(now: Self.now)
-        for service in snapshot.status.services {
-            day.services[service.name] = DailyMetrics.Service()
-            day.services[service.name]?.ran = (0..<DailyMetrics.steps).map { $0 == 20 ? 0 : 1 }
-        }
-        snapshot.day = day
         let text = snapshot.firstPage
+        let links: [String] = Array(text.components(separatedBy: "href=\"/stacks/").dropFirst())
         #expect(text.utf8.count < 100_000)
-        #expect(text.contains(">n250<"))
-        #expect(text.contains(">n99<"))
-        #expect(!text.contains(">n100<"))
+        #expect(links.count == 300)
+        #expect(links.first?.contains("n250_web runs 0 of 1 replicas") == true)
+    }
+
+    @Test func `a stack's page has its parts, and a rollback that the hosted console may run`() {
+        let text = StackPage(name: "site").body(Self.snapshot, Self.now).text
+        for part in ["Services", "Routes", "Volumes", "Databases", "Backups", "Releases"] {
+            #expect(text.contains("<h2>\(part)</h2><table"), "\(part)")
+        }
+        #expect(text.contains("/do/rollback?on=site"))
+        #expect(!text.contains("alone"))
+        #expect(ConsoleCommandRequest(session: "", words: ConsoleAction.rollback.words("site", "1")).isAllowed)
+        #expect(!ConsoleCommandRequest(session: "", words: ["rollback", "--with-data", "--", "site"]).isAllowed)
+    }
+
+    @Test func `an alert that has ended is marked as resolved before its text`() {
+        let event = JournalEntry(time: Self.now, host: "kestrel", what: "alert over", subject: "a.example is down")
+        #expect(EventsPage.row(event).text.contains("Resolved</span>: <s>a.example is down</s>"))
     }
 
     @Test func `an overflowing log buffer keeps the newest lines`() {
@@ -256,6 +276,7 @@ struct PagesTests {
         (.restart, "--help", "", false),
         (.resume, "site_web", "", false), (.scale, "site_web", "3", true), (.scale, "site_web", "0", false),
         (.move, "site_web", "merlin", true), (.move, "site_web", "--yes", false),
+        (.rollback, "site", "1", true), (.rollback, "site", "2", false), (.rollback, "site_web", "", false),
         (.save, "volume/\(hostile)", "", true),
         (.restore, "volume/other", "", false), (.restore, "volume/\(hostile)", "2026-12-20T14:03:27", true),
         (.restore, "volume/\(hostile)", "3m --yes", false),

@@ -38,7 +38,11 @@ struct ConsoleDetailsReader: Sendable {
         async let databases: [DatabaseSize]? = report(if: wanted.contains(.databases)) {
             try await readDatabases(isLocal: isLocal)
         }
+        async let stacks: [String: StackRecord]? = report(if: wanted.contains(.stacks)) {
+            await readStacks(isLocal: isLocal)
+        }
         var details = ConsoleDetails()
+        details.stacks = await stacks
         details.service = await service
         details.jobs = await jobs
         details.edges = await edges
@@ -78,6 +82,12 @@ struct ConsoleDetailsReader: Sendable {
         }
         guard !isLocal else { return nil }
         return await askPeers(ConsoleDetails.Selection([.databases])).compactMap(\.databases).first
+    }
+
+    private func readStacks(isLocal: Bool) async -> [String: StackRecord]? {
+        if let records = try? await StackRecordReader(context: context).read() { return records }
+        guard !isLocal else { return nil }
+        return await askPeers(ConsoleDetails.Selection([.stacks])).compactMap(\.stacks).first
     }
 
     /// Asks the Swarm leader, because only its agent knows the progress of an update.

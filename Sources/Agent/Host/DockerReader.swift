@@ -35,8 +35,9 @@ struct DockerReader: Sendable {
             status.docker = info.serverVersion
             // Count the running containers from the list, because the count in `docker info` is wrong after a power
             // cut.
-            let running = try? await containers.get().filter { $0.state == .running }.count
-            status.containersRunning = running ?? info.containersRunning
+            let running: [Docker.Container]? = try? await containers.get().filter { $0.state == .running }
+            status.containersRunning = running?.count ?? info.containersRunning
+            status.taskMemory = running.map { taskMemory(of: $0) }
             status.swarm = swarm(info, await nodes)
         case .failure(let error):
             // Use the version request to check that Docker is alive, because `docker info` hangs during a leader
@@ -49,6 +50,13 @@ struct DockerReader: Sendable {
             status.swarm = HostStatus.Swarm(role: .manager, reachable: false, problem: "it may be electing a leader")
             status.swarm?.isSlow = true
         }
+    }
+
+    /// Adds up the memory of those containers that Swarm would start elsewhere.
+    private func taskMemory(of running: [Docker.Container]) -> Int {
+        let tasks: [ContainerStatus] = running.map { $0.status(host: settings.host) }.filter { !$0.service.isEmpty }
+        let sizes: [Int] = tasks.compactMap { ContainerUsage(of: $0.id)?.memory }
+        return sizes.reduce(0, +)
     }
 
     private func within<Value: Sendable>(

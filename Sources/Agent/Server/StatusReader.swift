@@ -44,6 +44,7 @@ struct StatusReader: Sendable {
         status.load = facts.load
         status.memory = facts.memory
         status.disk = facts.disk
+        status.cores = facts.cores
         status.files = await storage.files()
         status.database = await database.state()
         status.router = await writer.report

@@ -13,6 +13,7 @@ struct HostFacts: Sendable {
     var load: [Double]
     var memory: Amount?
     var disk: Amount?
+    var cores: Int?
 
     static func read() -> HostFacts {
         HostFacts(
@@ -21,7 +22,8 @@ struct HostFacts: Sendable {
             uptime: text("/proc/uptime")?.split(separator: ".").first.flatMap { Int($0) },
             load: (text("/proc/loadavg") ?? "").split(separator: " ").prefix(3).compactMap { Double($0) },
             memory: text("/proc/meminfo").flatMap(memory),
-            disk: disk("/")
+            disk: disk("/"),
+            cores: sysconf(Int32(_SC_NPROCESSORS_ONLN))
         )
     }
 

@@ -57,21 +57,4 @@ extension ReleaseSummary: Listable {
         let when: String = origin.kind == .found ? "before \(LocalTime.text(time))" : LocalTime.text(time)
         return ["\(number)", when, author, change, outcome].map { Terminal.visible($0) }
     }
-
-    private var author: String {
-        switch origin.kind {
-        case .found: return "-"
-        case .update: return origin.who == "agent" ? "automatic update" : "\(origin.who), update"
-        case .deployment, .token, .rollback:
-            guard let commit = origin.commit else { return origin.who }
-            return "\(origin.who), \(commit.prefix(7))\(origin.hasUncommittedChanges == true ? "+" : "")"
-        }
-    }
-
-    private var change: String {
-        guard previous != nil || origin.kind == .found else { return "first release" }
-        let all: [String] = (restores.map { ["back to \($0)"] } ?? []) + changes
-        guard !all.isEmpty else { return "-" }
-        return all.prefix(3).joined(separator: "; ") + (all.count > 3 ? "; and \(all.count - 3) more" : "")
-    }
 }

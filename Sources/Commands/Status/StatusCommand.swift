@@ -10,7 +10,7 @@ import Workspace
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show the estate's health and fault tolerance, with its hosts, services, routes and ports.",
+        abstract: "Show the estate's health and fault tolerance, or everything about one stack.",
         discussion: """
             The first line is the verdict. Problems follow, with causes before their effects, and then warnings,
             suggested commands and tables. The verdict of a healthy estate starts with `all is well`. A front page
@@ -20,19 +20,26 @@ struct StatusCommand: AsyncParsableCommand {
             seconds, and names those that do not respond. The command also works while trivet.yaml has errors, as long
             as a host can be read from it.
 
-            Exits with code 1 if there is a problem.
+            With a stack's name, the command shows that stack's services, routes, volumes, databases, jobs, backups and
+            releases, and adds up its memory, CPU and disk usage.
+
+            Exits with code 1 if the estate, or the named stack, has a problem.
 
             EXAMPLES
               trivet status
+              trivet status site
               trivet status --format json | jq .verdict
             """
     )
 
     @OptionGroup var estate: EstateOption
+    @Argument(help: "Show only this stack, with its data and releases.", completion: .estate(.stacks)) var stack:
+        String?
     @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let context = try estate.context()
+        if let stack { return try await show(stack, in: context) }
         let workspace = context.workspace
         let isText = format == .text
         async let closed: [Note] = isText ? workspace.ingressWarnings() : []
@@ -43,6 +50,13 @@ struct StatusCommand: AsyncParsableCommand {
         }
         for line in await ServerAccount.advice(on: status, in: context) { Terminal.say("note: \(line)") }
         if !status.verdict.well { throw SilentExit(status: ExitCode.failed.rawValue) }
+    }
+
+    private func show(_ name: String, in context: OperationContext) async throws {
+        let status: EstateStatus = try await EstateClient(context).status(withPages: true)
+        let summary: StackSummary = try await StackInspection(context).summary(of: name, in: status)
+        try Listing.print(summary, as: format, text: StackText.render(summary, isEstateWell: status.verdict.well))
+        if !summary.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 
@@ -64,6 +78,9 @@ enum StatusText {
         if status.verdict.well, let way = status.wayToFaultTolerance { parts.append("  \(way)") }
         parts.append("")
         parts.append(Listing.table(status.hosts))
+        if let spare = status.spareMemory {
+            parts.append(spare.isShort ? Paint.yellow(spare.sentence) : spare.sentence)
+        }
         if Quorum(hosts: status.hosts).isLost, !status.services.isEmpty || !status.routes.isEmpty {
             let cause = Quorum(hosts: status.hosts).isUnknown ? "did not respond in time" : "has no quorum"
             parts += ["", Paint.red("The Swarm \(cause), so this is the last known state:")]
@@ -130,14 +147,15 @@ enum StatusText {
 }
 
 extension HostStatus: Listable {
-    static let columns = ["HOST", "ADDRESS", "STATE", "SWARM", "CONTAINERS", "LOAD", "MEMORY", "DISK", "UP"]
-    static let droppableColumns = ["ADDRESS"]
+    static let columns = ["HOST", "ADDRESS", "STATE", "SWARM", "CONTAINERS", "CORES", "LOAD", "MEMORY", "DISK", "UP"]
+    static let droppableColumns = ["ADDRESS", "CORES"]
 
     var cells: [String] {
-        guard answered else { return [name, address, "no response", problem ?? "", "", "", "", "", ""] }
+        guard answered else { return [name, address, "no response", problem ?? "", "", "", "", "", "", ""] }
         let role = swarm.map { $0.leader ? "leader" : $0.role.rawValue } ?? "-"
+        let processors: String = cores.map { String($0) } ?? "-"
         return [
-            name, address, problem ?? "ok", role, containersRunning.map(String.init) ?? "-",
+            name, address, problem ?? "ok", role, containersRunning.map(String.init) ?? "-", processors,
             load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? "-", Sizes.share(memory), Sizes.share(disk),
             uptime.map(Age.text) ?? "-",
         ]

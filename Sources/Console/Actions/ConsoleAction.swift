@@ -9,6 +9,7 @@ import Systems
 enum ConsoleAction: String, CaseIterable, Sendable {
     case restart, pause, resume, scale, move
     case update, skip, back
+    case rollback
     case run
     case save, restore
     case drain, reboot
@@ -25,6 +26,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .scale, .move: ["service", rawValue, "--", subject, answer]
         case .update where answer.isEmpty: ["update", "--now", "--", subject]
         case .update: ["update", "--now", "--approval", answer, "--", subject]
+        case .rollback: ["rollback", "--to=\(answer)", "--", subject]
         case .run: ["jobs", "--run", "--", subject]
         case .skip, .back: ["update", rawValue, "--", subject]
         case .save: ["backup", "run", "--", subject]
@@ -42,6 +44,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .restore: "trivet restore \(subject)" + (answer.isEmpty ? "" : " --at \(answer)")
         // The request itself keeps `back` and `--now`, because an agent of `323c537a` accepts no other spelling.
         case .back: "trivet update rollback \(subject)"
+        case .rollback: "trivet rollback \(subject) --to \(answer)"
         case .update: "trivet update apply \(subject)"
         default: "trivet " + words(subject, answer).filter { $0 != "--" }.joined(separator: " ")
         }
@@ -56,7 +59,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .move: "Move"
         case .update: "Update now"
         case .skip: "Skip update"
-        case .back: "Roll back"
+        case .back, .rollback: "Roll back"
         case .run: "Run now"
         case .save: "Back up now"
         case .restore: "Restore"
@@ -79,6 +82,8 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             "The service is updated to the new image now. If the update fails, the previous image returns, but changes to the data remain."
         case .skip: "This image is skipped permanently. Later images are still used."
         case .back: "The service returns to its previous image, and the newer one is skipped. Its data does not change."
+        case .rollback:
+            "The stack returns to the images, variables and mounted files of an earlier release. Its data does not change. The next apply deploys the stack's files again."
         case .run: "The job runs now, outside its schedule."
         case .save: "A host backs up this item now, outside the schedule."
         case .drain: "The host's tasks move to other hosts. No tasks start on it until you resume it."
@@ -99,20 +104,22 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         switch self {
         case .scale: Question(label: "Tasks", example: "2")
         case .move: Question(label: "Host", example: "HOST")
+        case .rollback: Question(label: "Release", example: "RELEASE")
         case .restore: Question(label: "Point in time (leave empty for the newest backup)", example: "")
         default: nil
         }
     }
 
-    /// Whether the action affects only a service. The console on the hosts allows only these actions.
+    /// Whether the action affects only services. The console on the hosts allows only these actions.
     private var isOfService: Bool {
-        [.restart, .pause, .resume, .scale, .move, .update, .skip, .back, .run].contains(self)
+        [.restart, .pause, .resume, .scale, .move, .update, .skip, .back, .rollback, .run].contains(self)
     }
 
     /// The reports that the action's confirmation page needs.
     var needs: ConsoleDetails.Selection? {
         switch self {
         case .run: ConsoleDetails.Selection([.jobs])
+        case .rollback: ConsoleDetails.Selection([.stacks])
         case .update: ConsoleDetails.Selection([.updates])
         default: nil
         }
@@ -138,6 +145,9 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             case .move: hasOthers && (answer.isEmpty || snapshot.status.hosts.contains { $0.name == answer })
             default: service.paused == nil
             }
+        case .rollback:
+            let targets: [Int] = snapshot.details.stacks?[subject]?.rollbackTargets ?? []
+            return targets.contains { answer.isEmpty || answer == String($0) }
         case .run: return snapshot.details.jobs?.contains { $0.name == subject } ?? false
         case .update, .skip, .back:
             guard answer.isEmpty || ConsoleUsers.isPlain(answer) else { return false }

@@ -36,9 +36,21 @@ struct ActionPage: Page {
             let hosts = snapshot.status.hosts.map { "<option>\($0.name)</option>" as HTML }
             return "<label>\(question.label) <select name=\"answer\">\(hosts)</select></label> "
         }
+        if action == .rollback {
+            return "<label>\(question.label) <select name=\"answer\">\(releases(snapshot))</select></label> "
+        }
         let kind: HTML =
             action == .restore ? "type=\"datetime-local\" step=\"1\"" : "type=\"number\" min=\"1\" max=\"100\" required"
         return "<label>\(question.label) <input name=\"answer\" \(kind)></label> "
+    }
+
+    /// Renders the releases to which the stack can return, beginning with the one before the live one.
+    private func releases(_ snapshot: Snapshot) -> [HTML] {
+        guard let record = snapshot.details.stacks?[subject] else { return [] }
+        return record.rollbackTargets.map { (number: Int) -> HTML in
+            let change: String = record.releases.first { $0.number == number }?.change ?? "-"
+            return HTML.option("\(number)", label: change == "-" ? "\(number)" : "\(number): \(change)", chosen: "")
+        }
     }
 
     static func form(_ action: ConsoleAction, _ subject: String, _ more: HTML, _ button: String) -> HTML {
@@ -75,6 +87,8 @@ struct RunPage: Page {
         case ActionRun.declined where run.isPlan: "This will happen:"
         case ActionRun.declined where run.action == .update:
             "\(PageText.warning("This update needs your approval.")) <a class=\"button\" href=\"\(run.action.address(run.subject))\">Review it</a>"
+        case ActionRun.declined where run.action == .rollback:
+            PageText.warning("Nothing was rolled back. To confirm this rollback, run `\(command)` in a terminal.")
         default: PageText.bad("failed")
         }
     }

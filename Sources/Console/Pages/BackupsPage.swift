@@ -33,13 +33,15 @@ struct BackupsPage: Page {
         let proof = backups.proof(of: item).map {
             $0.problem == nil ? PageText.good(PageText.ago($0.began, now)) : PageText.bad("failed")
         }
+        return """
+            <tr><td>\(PageText.name(item.rawValue))</td><td>\(state)</td><td>\(proof)</td><td class="num">\(buttons(item, snapshot))</td></tr>
+            """
+    }
+
+    static func buttons(_ item: BackupItem, _ snapshot: Snapshot) -> [HTML] {
         // The console restores only copies of volumes and databases. A stack's dump can only replace the current data.
         let hasCopies = item.kind.isData && item.kind != .dump && !item.kind.isHostData
-        let actions = ((hasCopies ? [.restore] : []) + [ConsoleAction.save]).filter {
-            $0.isPossible(item.rawValue, "", snapshot)
-        }
-        return """
-            <tr><td>\(item.rawValue)</td><td>\(state)</td><td>\(proof)</td><td class="num">\(actions.map { $0.link(item.rawValue) })</td></tr>
-            """
+        let actions: [ConsoleAction] = hasCopies ? [.restore, .save] : [.save]
+        return actions.filter { $0.isPossible(item.rawValue, "", snapshot) }.map { $0.link(item.rawValue) }
     }
 }

@@ -33,13 +33,14 @@ struct DataPage: Page {
             let place = volume.holders.isEmpty ? volume.host ?? "" : PageText.list(volume.holders)
             // Derive the service name `site_web` from a container name such as `site_web.1.iz6a9y…`.
             let users = Set(volume.users.filter(\.isRunning).map { String($0.container.prefix { $0 != "." }) }).sorted()
+            let names: [HTML] = users.map { "<div>\(PageText.name($0))</div>" as HTML }
             let growth = volume.growth.map { "\(ByteCount.text($0)) a day" } ?? ""
             let quota = volume.quota.map { " of \(ByteCount.text($0))" } ?? ""
             return """
-                <tr><td>\(volume.name)</td><td>\(volume.problem.map(PageText.bad))\(place)</td>\
+                <tr><td>\(PageText.name(volume.name))</td><td>\(volume.problem.map(PageText.bad))\(place)</td>\
                 <td class="num" data-n="\(volume.size ?? 0)">\((volume.size.map(ByteCount.text) ?? "") + quota)</td>\
                 <td class="num wide" data-n="\(volume.growth ?? 0)">\(growth)</td>\
-                <td class="wide soft">\(PageText.list(users))</td></tr>
+                <td class="wide soft">\(names)</td></tr>
                 """
         }
         let removed = all.removed.map { volume -> HTML in

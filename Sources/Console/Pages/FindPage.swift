@@ -3,7 +3,7 @@ import Planning
 import Platform
 import Systems
 
-/// The search results: pages, services, containers, hosts, volumes, routes and actions that match the query.
+/// The search results: the stacks, services, hosts, pages and other things whose names match the query.
 struct FindPage: Page {
     static let path = "/find"
     static let title = "Find"
@@ -40,7 +40,9 @@ struct FindPage: Page {
                 Hit(name: "\(action.title) \(service)", kind: "action", link: action.address(service))
             }
         }
-        return services.map { Hit(name: $0, kind: "service", link: "/services/\($0)") }
+        let stacks: [Hit] = snapshot.stackSources.names.map { Hit(name: $0, kind: "stack", link: "/stacks/\($0)") }
+        let named: [Hit] = stacks + services.map { Hit(name: $0, kind: "service", link: "/services/\($0)") }
+        return named
             + snapshot.status.hosts.map { Hit(name: $0.name, kind: "host", link: "/hosts/\($0.name)") }
             + pages
             + snapshot.containers.filter { $0.service.isEmpty }.map {

@@ -2,7 +2,8 @@
 struct Menu {
     /// Each group is named after its first page. Adding a page here also registers its route.
     static let groups: [[any Page]] = [
-        [StatusPage(), AlertsPage(), EventsPage()], [ServicesPage(), JobsPage(), UpdatesPage()], [RoutesPage()],
+        [StatusPage(), AlertsPage(), EventsPage()], [StacksPage(), ServicesPage(), JobsPage(), UpdatesPage()],
+        [RoutesPage()],
         [LogSearchPage(), MetricsPage()], [DataPage(), BackupsPage()], [HostsPage(), TerminalsPage()],
     ]
 

@@ -14,19 +14,20 @@ struct HostsPage: Page {
         let rows = snapshot.status.hosts.map { host -> HTML in
             let condition = host.problem.map(PageText.warning) ?? PageText.good("online")
             let state = host.answered ? condition : PageText.bad("does not respond")
-            let usage = Table.usage(of: snapshot.containers.filter { $0.host == host.name }, snapshot)
+            let cores: String = host.cores.map { String($0) } ?? ""
             let up = host.uptime.map(PageText.age) ?? ""
             let load = host.load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? ""
             return """
                 <tr><td><a href="/hosts/\(host.name)">\(host.name)</a></td><td>\(state)</td><td class="wide">\(host.address)</td><td class="num">\(host.containersRunning ?? 0)</td>\
-                \(usage)<td class="num">\(load)</td><td class="num wide" data-n="\(host.uptime ?? 0)">\(up)</td><td class="wide soft">\(host.release ?? "")</td></tr>
+                \(Table.share(host.memory))\(Table.share(host.disk))<td class="num">\(cores)</td><td class="num">\(load)</td><td class="num wide" data-n="\(host.uptime ?? 0)">\(up)</td><td class="wide soft">\(host.release ?? "")</td></tr>
                 """
         }
         return """
             <h1>Hosts</h1>
             <table><thead><tr><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="wide">Address</th><th scope="col" class="num">Containers</th>\
-            \(Table.usageHeads)<th scope="col" class="num">Load</th><th scope="col" class="num wide">Up</th><th scope="col" class="wide">Debian</th></tr></thead><tbody>\(rows)</tbody></table>
-            <p class="soft">CPU and memory are the totals of the containers. One fully used core is 100 %.</p>
+            <th scope="col" class="num">Memory</th><th scope="col" class="num">Disk</th><th scope="col" class="num">Cores</th>\
+            <th scope="col" class="num">Load</th><th scope="col" class="num wide">Up</th><th scope="col" class="wide">Debian</th></tr></thead><tbody>\(rows)</tbody></table>
+            \(StacksPage.room(snapshot.status.spareMemory))
             """
     }
 }
@@ -143,6 +144,14 @@ struct EventsPage: Page {
     }
 
     static func row(_ event: JournalEntry) -> HTML {
+        // An alert's text is in the present tense, but the event says nothing about the present.
+        if event.what == JournalEntry.What.alertOver {
+            return
+                "<li>\(PageText.time(event.time))<span class=\"soft\">\(PageText.good("Resolved")): <s>\(event.subject)</s></span></li>"
+        }
+        if event.what == JournalEntry.What.alert {
+            return "<li>\(PageText.time(event.time))<span>An alert began: \(event.subject)</span></li>"
+        }
         let who = event.who == "agent" ? "" : " by \(event.who) on \(event.host)"
         let detail = event.detail.isEmpty ? "" : ": \(event.detail)"
         return """

@@ -39,6 +39,15 @@ enum PageText {
 
     static func service(_ name: String) -> HTML { "<a href=\"/services/\(Escape.url(name))\">\(name)</a>" }
 
+    /// Renders a name in a table, where it stays on one line.
+    static func name(_ text: String) -> HTML { "<span class=\"name\">\(text)</span>" }
+
+    /// Renders a name as a page's heading. A long one is set smaller, so that it fits on a phone.
+    static func heading(_ text: String) -> HTML {
+        let look: HTML = text.count > 18 ? " class=\"long\"" : ""
+        return "<h1\(look)>\(text)</h1>"
+    }
+
     static func unavailable(_ topic: String) -> HTML {
         "<p>\(topic) information is unavailable right now, because no host sent it in time. The page keeps trying.</p>"
     }

@@ -30,25 +30,30 @@ struct ServicePage: Page {
             let since = container.since.map { ", \(PageText.age(Int(now.timeIntervalSince($0))))" } ?? ""
             let state = "\(container.health?.name ?? container.state.name)\(since)"
             return """
-                <tr><td>\(container.title)</td><td>\(container.host)</td>\
+                <tr><td>\(PageText.name(container.title))</td><td>\(container.host)</td>\
                 <td>\(container.health == .unhealthy ? PageText.bad(state) : PageText.good(state))</td>\
                 \(Table.usage(of: [container], snapshot))</tr>
                 """
         }
         return """
-            <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers, snapshot) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == .running }))</div>
+            <div class="title"><div>\(PageText.heading(title))<p>\(service.map { sentence($0, containers, snapshot) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == .running }))</div>
             <div class="two"><section>
             <h2>Containers</h2>
             <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th>\(Table.usageHeads)</tr></thead><tbody>\(rows)</tbody></table>
             \(log.html)
             </section><aside>
-            <section><h2>Image</h2><code>\(image)</code></section>
+            \(stack(of: service))<section><h2>Image</h2><code>\(image)</code></section>
             \(plots(snapshot.day, title, now))
             \(routes.isEmpty ? "" : "<section><h2>Routes</h2><table><tbody>\(routes)</tbody></table></section>" as HTML)
             \(events.isEmpty ? "" : "<section><h2>Events</h2><ol class=\"news\">\(events)</ol></section>" as HTML)
             </aside></div>
             \(settings)
             """
+    }
+
+    private func stack(of service: ServiceStatus?) -> HTML {
+        guard let service, !service.stack.isEmpty else { return "" }
+        return "<section><h2>Stack</h2>\(StacksPage.link(service.stack))</section>"
     }
 
     private func news(_ images: ServiceStatus.Images?) -> HTML {

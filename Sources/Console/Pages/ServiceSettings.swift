@@ -36,7 +36,7 @@ struct ServiceSettings {
             let size: String = bytes.map(ByteCount.text) ?? ""
             let access: String = mount.isReadOnly ? " (read-only)" : ""
             return """
-                <tr><td>\(mount.source)</td><td><code>\(mount.target)</code>\(access)</td><td data-n="\(bytes ?? 0)">\(size)</td></tr>
+                <tr><td>\(PageText.name(mount.source))</td><td><code>\(mount.target)</code>\(access)</td><td data-n="\(bytes ?? 0)">\(size)</td></tr>
                 """
         }
         return "<h2>Volumes</h2>\(Table.render(["Volume", "Path", "Size"], rows))"

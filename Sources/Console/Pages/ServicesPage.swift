@@ -26,29 +26,14 @@ struct ServicesPage: Page {
             <table><thead><tr><th>Container</th><th>Host</th><th>State</th>\(Table.usageHeads)<th class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
-        return "<h1>Services</h1>\(Self.table(snapshot))\(single.isEmpty ? "" : others)"
+        return "<h1>Services</h1>\(Self.table(snapshot.status.services, snapshot))\(single.isEmpty ? "" : others)"
     }
 
     /// Renders the table of services, with a dot for each host on which a service runs.
-    ///
-    /// - Parameter limit: the maximum number of services. Those with missing tasks take priority. A limited table
-    ///   is a summary, which has no room for the CPU and memory columns.
-    static func table(_ snapshot: Snapshot, atMost limit: Int = .max) -> HTML {
+    static func table(_ services: [ServiceStatus], _ snapshot: Snapshot) -> HTML {
+        guard !services.isEmpty else { return absence(snapshot) }
         let hosts = snapshot.status.hosts.map(\.name)
-        var services = snapshot.status.services
-        if services.isEmpty {
-            return snapshot.status.hosts.allSatisfy { $0.docker != nil }
-                ? "<p>Nothing runs yet. Add a Compose file under <code>stacks:</code> in the estate file, then run <code>trivet apply</code>.</p>"
-                : "<p>Service information is unavailable right now.</p>"
-        }
-        if services.count > limit {
-            services = Array((services.filter(\.lacksTasks) + services.filter { !$0.lacksTasks }).prefix(limit))
-        }
-        let hasUsage = limit == .max
-        let usageHeads: HTML = hasUsage ? Table.usageHeads : ""
-        let rows = services.sorted { ($0.stack, $0.service) < ($1.stack, $1.service) }.map {
-            row($0, snapshot, hasUsage: hasUsage)
-        }
+        let rows = services.sorted { ($0.stack, $0.service) < ($1.stack, $1.service) }.map { row($0, snapshot) }
         let hasDay = snapshot.day != nil
         let silent = snapshot.silentHosts
         let heads = hosts.map { host -> HTML in
@@ -56,20 +41,30 @@ struct ServicesPage: Page {
                 silent.contains(host) ? "<span class=\"bad\" title=\"does not respond\">\(host)</span>" : "\(host)"
             return "<th class=\"at\" scope=\"col\">\(name)</th>"
         }
-        let note = snapshot.servicesAt.map { then in
-            "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(PageText.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
-                as HTML
-        }
         return """
-            \(note)<table class="services"><thead><tr><th scope="col">Service</th><th scope="col">Running</th>\(usageHeads)\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
+            \(ageNote(snapshot))<table class="services"><thead><tr><th scope="col">Service</th><th scope="col">Running</th>\(Table.usageHeads)\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
     }
 
-    private static func row(_ service: ServiceStatus, _ snapshot: Snapshot, hasUsage: Bool) -> HTML {
+    /// Explains why the snapshot has no services.
+    static func absence(_ snapshot: Snapshot) -> HTML {
+        snapshot.status.hosts.allSatisfy { $0.docker != nil }
+            ? "<p>Nothing runs yet. Add a Compose file under <code>stacks:</code> in the estate file, then run <code>trivet apply</code>.</p>"
+            : "<p>Service information is unavailable right now.</p>"
+    }
+
+    /// Says how old the list of services is, if it comes from an earlier snapshot.
+    static func ageNote(_ snapshot: Snapshot) -> HTML {
+        guard let then = snapshot.servicesAt else { return "" }
+        let age: String = PageText.ago(then, snapshot.at)
+        return "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(age):</p>"
+    }
+
+    private static func row(_ service: ServiceStatus, _ snapshot: Snapshot) -> HTML {
         let running = snapshot.containers(of: service)
         let unconfirmed = snapshot.unconfirmedTasks(of: service)
-        let usage: HTML = hasUsage ? Table.usage(of: running, snapshot) : ""
+        let usage: HTML = Table.usage(of: running, snapshot)
         let places = snapshot.status.hosts.map(\.name).map { host -> HTML in
             let isUnknown = unconfirmed > 0 && snapshot.silentHosts.contains(host)
             return "<td class=\"at\">\(isUnknown ? "?" : dots(running.count { $0.host == host }, on: host))</td>"
@@ -82,7 +77,7 @@ struct ServicesPage: Page {
         return """
             <tr><td><a href="/services/\(service.name)">\(stack)<span>\(service.service)</span></a></td>\
             <td>\(PageText.runs(service, unconfirmed: unconfirmed))</td>\(usage)\(places)\(day)\
-            <td class="wide soft" title="\(service.image)">\(image)\(service.images?.words.map { " \(PageText.warning($0))" as HTML })</td></tr>
+            <td class="wide soft" title="\(service.image)">\(PageText.name(image))\(service.images?.words.map { " \(PageText.warning($0))" as HTML })</td></tr>
             """
     }
 
@@ -99,8 +94,4 @@ extension ContainerStatus {
         let parts = name.split(separator: ".")
         return parts.count > 2 && parts.last?.count == 25 ? parts.dropLast().joined(separator: ".") : name
     }
-}
-
-extension ServiceStatus {
-    fileprivate var lacksTasks: Bool { running < desired }
 }

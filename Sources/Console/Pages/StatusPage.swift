@@ -5,7 +5,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// The home page, which shows the estate's health, its fault tolerance and the problems that need attention.
+/// The home page, which shows the estate's health, the problems that need attention, and the stacks.
 struct StatusPage: Page {
     static let path = "/"
     static let title = "Status"
@@ -33,8 +33,8 @@ struct StatusPage: Page {
             <div class="legs">\(status.hosts.map { hostCard($0, snapshot) })</div>
             \(todo(Array(news.dropFirst(isInBanner ? 1 : 0))))
             <div class="two">
-            <section><div class="head"><h2>Services</h2><a href="/services">all \(status.services.count)</a></div>\
-            \(ServicesPage.table(snapshot, atMost: 100))</section>
+            <section><div class="head"><h2>Stacks</h2><a href="/services">\(PageText.count(status.services.count, "service"))</a></div>\
+            \(StacksPage.table(snapshot, isBrief: true))\(StacksPage.room(status.spareMemory))</section>
             <aside>\(routes(snapshot))\(systems(status))\(watches(snapshot, news, now))\(events(snapshot))</aside>
             </div>
             """

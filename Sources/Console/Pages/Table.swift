@@ -16,10 +16,23 @@ enum Table {
         let sizes: [Int] = containers.compactMap(\.memory)
         let share: Double = shares.reduce(0, +)
         let bytes: Int = sizes.reduce(0, +)
-        let processor: String = shares.isEmpty ? "" : Plot.percent(share)
-        let memory: String = sizes.isEmpty ? "" : ByteCount.text(bytes)
-        return """
-            <td class="num" data-n="\(Int(share * 1000))">\(processor)</td><td class="num" data-n="\(bytes)">\(memory)</td>
-            """
+        return usage(processor: shares.isEmpty ? nil : share, memory: sizes.isEmpty ? nil : bytes)
+    }
+
+    static func usage(processor: Double?, memory: Int?) -> HTML {
+        let text: String = processor.map { Plot.percent($0) } ?? ""
+        let rank = Int((processor ?? 0) * 1000)
+        return "<td class=\"num\" data-n=\"\(rank)\">\(text)</td>\(size(memory))"
+    }
+
+    static func size(_ bytes: Int?) -> HTML {
+        let text: String = bytes.map { ByteCount.text($0) } ?? ""
+        return "<td class=\"num\" data-n=\"\(bytes ?? 0)\">\(text)</td>"
+    }
+
+    /// Renders how much of a host's memory or disk is in use.
+    static func share(_ amount: Amount?) -> HTML {
+        let text: String = amount.map { "\(ByteCount.text($0.used)) of \(ByteCount.text($0.total))" } ?? ""
+        return "<td class=\"num\" data-n=\"\(amount?.used ?? 0)\">\(text)</td>"
     }
 }

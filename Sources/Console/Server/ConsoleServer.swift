@@ -152,6 +152,9 @@ struct ConsoleServer: Sendable {
         router.get("hosts/:name") { request, context in
             try await show(HostPage(name: try context.parameters.require("name")), to: request)
         }
+        router.get("stacks/:name") { request, context in
+            try await show(StackPage(name: try context.parameters.require("name")), to: request)
+        }
         router.get("services/:name") { request, context in
             try await show(ServicePage(name: try context.parameters.require("name")), to: request)
         }
@@ -218,7 +221,7 @@ struct ConsoleServer: Sendable {
         let answer = form.answer ?? ""
         var snapshot = await current()
         snapshot?.visitor = visitor
-        if action == .run, let known = snapshot {
+        if action == .run || action == .rollback, let known = snapshot {
             let reports = await details(action.needs, for: known)
             snapshot?.details = reports
         }

@@ -93,37 +93,19 @@ package struct Snapshot: Sendable, Equatable {
     /// The Swarm's nodes, as reported by a manager.
     var nodes: [HostStatus.Node] { status.hosts.lazy.compactMap(\.swarm?.nodes).first { !$0.isEmpty } ?? [] }
 
+    var stackSources: StackSources {
+        var sources = StackSources(status: status, containers: containers)
+        sources.shares = shares
+        sources.volumes = volumes
+        sources.backups = backups
+        sources.details = details
+        return sources
+    }
+
     func update(of service: String) -> UpdateStatus? { details.updates?.first { $0.services.contains(service) } }
 
     /// Returns the running containers of a service.
     func containers(of service: ServiceStatus) -> [ContainerStatus] {
         containers.filter { $0.stack == service.stack && $0.service == service.service && $0.state == .running }
-    }
-}
-
-/// Computes the containers' CPU usage from consecutive readings of their CPU time.
-struct Usage {
-    private struct Sample {
-        var at: Date
-        var times: [String: Int]
-    }
-
-    private var last: Sample?
-    private var shares: [String: Double] = [:]
-
-    /// Returns each container's share of a core. Values update every three seconds at most, to keep them from jumping.
-    mutating func next(_ containers: [ContainerStatus], at now: Date) -> [String: Double] {
-        let seconds = last.map { now.timeIntervalSince($0.at) } ?? 0
-        guard last == nil || seconds >= (shares.isEmpty ? 0.9 : 3) else { return shares }
-        let times = containers.reduce(into: [:]) { $0[$1.id] = $1.processorTime }
-        if let last {
-            shares = times.reduce(into: [:]) { shares, time in
-                if let before = last.times[time.key] {
-                    shares[time.key] = max(0, Double(time.value - before)) / 1e9 / seconds
-                }
-            }
-        }
-        last = Sample(at: now, times: times)
-        return shares
     }
 }

@@ -26,7 +26,7 @@ struct SnapshotFeed: Sendable {
     }
 
     private func followStatus(adding reports: Shared<Snapshot>, _ hear: (Snapshot) async -> Bool) async throws {
-        var usage = Usage()
+        var usage = ProcessorUsage()
         var shouldContinue = true
         while shouldContinue {
             async let listing = read(SwarmAPI.estateContainers)

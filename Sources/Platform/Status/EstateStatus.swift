@@ -17,6 +17,8 @@ package struct EstateStatus: Sendable, Equatable, Codable {
     package var database: DatabaseStatus?
     /// The status of PostgreSQL, or nil if the estate does not use it.
     package var postgres: PostgresStatus?
+    /// The room for more containers, or nil if no host has reported its memory.
+    package var spareMemory: SpareMemory?
     package var verdict: Verdict
     /// Whether the reporting agent may be isolated, so that other hosts may have a more complete status.
     package var isPartial: Bool
@@ -44,6 +46,7 @@ package struct EstateStatus: Sendable, Equatable, Codable {
         self.storage = storage
         self.database = database
         postgres = PostgresStatus(hosts)
+        spareMemory = SpareMemory(hosts)
         isPartial =
             hosts.count > 1 && (Quorum(hosts: hosts).isLost || hosts.count(where: \.answered) * 2 <= hosts.count)
         verdict = Verdict.judge(

@@ -94,6 +94,10 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var load: [Double] = []
     /// The used and total memory in bytes.
     package var memory: Amount?
+    /// The bytes of memory that the host's Swarm tasks use, which other hosts need if it fails.
+    package var taskMemory: Int?
+    /// The number of processor cores.
+    package var cores: Int?
     /// The used and total bytes of the root file system.
     package var disk: Amount?
     /// The usage of all disks that can fill up.

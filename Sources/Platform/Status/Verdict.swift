@@ -152,6 +152,13 @@ package struct Verdict: Sendable, Equatable, Codable {
         if let now = host.clock { found.add(host.updates?.problem(of: host.name, now: now), as: .overdue) }
     }
 
+    /// Returns the problems of some services and their routes.
+    static func findProblems(of services: [ServiceStatus], _ routes: [RouteStatus]) -> [String] {
+        let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
+        let served: [RouteStatus] = routes.filter { !idle.contains($0.service) }
+        return services.compactMap { problem(of: $0) } + served.compactMap { problem(of: $0) }
+    }
+
     private static func problem(of route: RouteStatus) -> String? {
         if route.upstreams == 0 { return "\(route.host) has no healthy task behind it" }
         return route.problem.map { "\(route.host): \($0)" } ?? route.failure

@@ -111,6 +111,10 @@ package struct ConsoleCommandRequest: Sendable, Codable {
         if words.count == 6, words.starts(with: ["update", "--now", "--approval"]), words[4] == "--" {
             return ConsoleUsers.isPlain(words[3]) && ConsoleUsers.isPlain(words[5])
         }
+        if words.count == 4, words[0] == "rollback", words[2] == "--" {
+            let isNumber: Bool = words[1].utf8.starts(with: "--to=".utf8) && UInt(words[1].dropFirst(5)) != nil
+            return isNumber && ConsoleUsers.isPlain(words[3])
+        }
         if words.count == 4, words[0] == "update", words[2] == "--" {
             return ["--now", "skip", "back"].contains(words[1]) && ConsoleUsers.isPlain(words[3])
         }

@@ -40,6 +40,25 @@ package struct ReleaseSummary: Sendable, Equatable, Codable {
 
     package var title: String { "release \(number) of \(stack)" }
 
+    /// The operator or token that made the release, with the commit of the estate's directory.
+    package var author: String {
+        switch origin.kind {
+        case .found: return "-"
+        case .update: return origin.who == "agent" ? "automatic update" : "\(origin.who), update"
+        case .deployment, .token, .rollback:
+            guard let commit = origin.commit else { return origin.who }
+            return "\(origin.who), \(commit.prefix(7))\(origin.hasUncommittedChanges == true ? "+" : "")"
+        }
+    }
+
+    /// The first three changes, in one line.
+    package var change: String {
+        guard previous != nil || origin.kind == .found else { return "first release" }
+        let all: [String] = (restores.map { ["back to \($0)"] } ?? []) + changes
+        guard !all.isEmpty else { return "-" }
+        return all.prefix(3).joined(separator: "; ") + (all.count > 3 ? "; and \(all.count - 3) more" : "")
+    }
+
     /// The result without the release's name, such as `rolled back: example.org/ responded with 500`.
     package var outcome: String {
         let cause: String = reason.map { ": \($0)" } ?? ""
@@ -65,6 +84,11 @@ package struct ReleaseSummary: Sendable, Equatable, Codable {
         default: return "\(title) was \(outcome)"
         }
     }
+}
+
+extension ReleaseHistory {
+    /// The kept releases, newest first.
+    package var summaries: [ReleaseSummary] { releases.reversed().map { ReleaseSummary($0, in: self) } }
 }
 
 /// The state of a stack's latest release, as the agent on the Swarm leader reports it.

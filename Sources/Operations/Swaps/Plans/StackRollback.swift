@@ -23,8 +23,7 @@ package struct StackRollback: Workflow {
     /// Returns the kept releases, newest first.
     package func releases() async throws -> [ReleaseSummary] {
         try await connections.withAll(workspace.draft().hosts) { hosts in
-            let history = try await history(on: hosts).history
-            return history.releases.reversed().map { ReleaseSummary($0, in: history) }
+            try await history(on: hosts).history.summaries
         }
     }
 
