@@ -2,6 +2,11 @@ package import Platform
 package import Systems
 
 package enum ConsoleAPI {
+    /// The header with the session of the user for whom the console process reads a report.
+    package static let sessionHeader = "Trivet-Session"
+    /// Precedes the paths that a user who is limited to some stacks reads. An older agent has none of them.
+    package static let limitedPrefix = "/v1/console/limited"
+
     package static let people = AgentRoute<NoContent, ConsoleUsers>(.get, "/v1/console/people")
     package static let sharePeople = AgentRoute<String, NoContent>(.post, "/v1/console/people")
     /// Creates a console invitation, and responds with the link for registering a device.
@@ -10,6 +15,8 @@ package enum ConsoleAPI {
         "/v1/console/invitations",
         bodyLimit: 1 << 18
     )
+    /// Sets a person's limit, and responds with an invitation link. An older agent would ignore a limit in ``invite``.
+    package static let inviteLimited = AgentRoute<LimitedInvitation, String>(.post, "/v1/console/limited-invitations")
     package static let removePerson = AgentRoute<NoContent, NoContent>(.post, "/v1/console/people/:name/remove")
     package static let runCommand = AgentRoute<ConsoleCommandRequest, ConsoleOutcome>(
         .post,
@@ -21,6 +28,8 @@ package enum ConsoleAPI {
     /// Logs in with a passkey, and responds with the new session.
     package static let logIn = AgentRoute<PasskeyResponse, String>(.post, "/v1/console/enter", bodyLimit: 1 << 18)
     package static let visitor = AgentRoute<NoContent, ConsoleVisitor>(.get, "/v1/console/visitors/:session")
+    /// Describes the user of a limited session, which ``visitor`` refuses. It exists only below ``limitedPrefix``.
+    package static let limitedVisitor = AgentRoute<NoContent, LimitedVisitor>(.get, "/visitor")
     package static let logOut = AgentRoute<NoContent, NoContent>(.post, "/v1/console/visitors/:session/leave")
     package static let logOutEverywhere = AgentRoute<NoContent, NoContent>(
         .post,
@@ -44,6 +53,22 @@ package enum ConsoleAPI {
     package static func request(for selection: ConsoleDetails.Selection) -> AgentRoute<NoContent, ConsoleDetails> {
         let reports: String = selection.reports.map(\.rawValue).joined(separator: ",")
         return details.query("service", selection.service).query("reports", reports)
+    }
+}
+
+extension AgentRoute {
+    /// The same route for a user who is limited to some stacks, without the query.
+    package var limited: Self { Self(method, ConsoleAPI.limitedPrefix + path, bodyLimit: bodyLimit) }
+}
+
+/// A request to invite a person to some stacks in the web console.
+package struct LimitedInvitation: Codable, Sendable {
+    package var person: String
+    package var limit: StackLimit
+
+    package init(person: String, limit: StackLimit) {
+        self.person = person
+        self.limit = limit
     }
 }
 

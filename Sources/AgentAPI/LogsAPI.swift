@@ -6,11 +6,15 @@ package enum LogsAPI {
     /// Streams the logs of all hosts in the order of time, or only those of this host with `local=true`. An empty line
     /// shows that the agent is still working.
     package static let stream = AgentRoute<NoContent, JSONLines<LogMessage>>(.get, "/v1/estate/logs")
+    /// Does the same for the containers of `stacks`. An agent that would ignore this parameter lacks the path.
+    package static let streamOfStacks = AgentRoute<NoContent, JSONLines<LogMessage>>(.get, "/v1/estate/stack-logs")
     /// Returns the last `tail` lines of a task. Only a Swarm manager can tell on which host they are.
     package static let lastLines = AgentRoute<NoContent, [String]>(.get, "/v1/tasks/:id/last-lines")
 
     package static func request(for query: LogQuery) -> AgentRoute<NoContent, JSONLines<LogMessage>> {
-        var route = stream.query("names", query.names.joined(separator: ",")).query("host", query.host)
+        var route = stream
+        if let stacks = query.stacks { route = streamOfStacks.query("stacks", stacks.joined(separator: ",")) }
+        route = route.query("names", query.names.joined(separator: ",")).query("host", query.host)
         route = route.query("since", query.range.since?.seconds).query("until", query.range.until?.seconds)
         route = route.query("tail", query.range.tail).query("follow", query.following?.rawValue)
         route = route.query("pattern", query.pattern).query("seconds", query.seconds)
@@ -22,6 +26,7 @@ package enum LogsAPI {
     package static func read(_ item: (Substring) -> String?) -> LogQuery? {
         let names: [String] = (item("names") ?? "").split(separator: ",").map { String($0) }
         var query = LogQuery(names: names, host: item("host"))
+        if let stacks = item("stacks") { query.stacks = stacks.split(separator: ",").map { String($0) } }
         query.range.since = item("since").flatMap { LogTime(asked: $0, now: Date()) }
         query.range.until = item("until").flatMap { LogTime(asked: $0, now: Date()) }
         query.range.tail = item("tail").flatMap { Int($0) }

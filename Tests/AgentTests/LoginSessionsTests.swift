@@ -82,6 +82,15 @@ import Timeouts
         )
     }
 
+    @Test func `a limited invitation ends earlier ones, and gives no session for the whole estate`() async throws {
+        let earlier = await sessions.link(for: "eve", .operate)
+        let link = await sessions.link(for: "eve", limitedTo: LimitedEstate.limit("site"))
+        let session = try await sessions.enter(Authenticator().answer(link, link: link))
+        #expect(await sessions.visitor(session) == nil)
+        #expect(await sessions.holder(ofSession: session)?.limit?.summary(among: nil) == "site")
+        #expect(await words { try await sessions.check(earlier) }.contains("has expired"))
+    }
+
     @Test func `a new key ends invitations, sessions and probe passes, and passkeys still log in`() async throws {
         let phone = Authenticator()
         let session = try await join(phone)

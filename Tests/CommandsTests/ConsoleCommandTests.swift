@@ -10,13 +10,17 @@ import Testing
         ["--port", "99999"], ["--port", "0"], ["--add", "Ann Lee"], ["--add", "ann.lee"], ["--remove", "-"],
         ["--people", "--add", "ann"], ["--add", "ann", "--remove", "bob"], ["--view"], ["--view", "--people"],
         ["--guest"], ["--add", "bob", "--guest", "--read-only"], ["--rotate-key", "--users"], ["--yes"],
+        ["--stack", "site"], ["--users", "--stack", "site"], ["--add", "bob", "--guest", "--stack", "site"],
     ])
     func `invalid console options fail validation`(words: [String]) {
         let error = #expect(throws: (any Error).self) { try TrivetCommand.parseAsRoot(["console"] + words) }
         #expect(error.map { TrivetCommand.exitCode(for: $0) } == .validationFailure)
     }
 
-    @Test(arguments: [[], ["--port", "65535"], ["--add", "ann-lee", "--view"], ["--remove", "bob"], ["--people"]])
+    @Test(arguments: [
+        [], ["--port", "65535"], ["--add", "ann-lee", "--view"], ["--remove", "bob"], ["--people"],
+        ["--add", "eve", "--stack", "site", "--stack", "blog", "--read-only"],
+    ])
     func `valid console options are accepted`(words: [String]) {
         #expect(throws: Never.self) { try TrivetCommand.parseAsRoot(["console"] + words) }
     }

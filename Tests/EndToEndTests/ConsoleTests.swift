@@ -72,6 +72,18 @@ extension EndToEnd.Operating {
         try await lab.trivet("console", "--users").expect(0).doesNotSay("ann")
     }
 
+    @Test func `a limited user tries every address of the console, and finds no other stack`() async throws {
+        let lab = try await Labs.shared.weather()
+        try await lab.waitForStatus(401, of: "https://console.weather.example/", root: try await lab.publicRoot())
+        try await lab.trivet("console", "--add", "vera", "--stack", "blog").expect(0)
+        let invitation = try await lab.trivet("console", "--add", "vera", "--stack", "almanac").expect(0)
+        let link = invitation.lines.first { $0.hasPrefix("https://") }
+        try await Self.browser(["limited", try #require(link)] + lab.hosts.map(\.outside))
+        try await lab.trivet("console", "--users").expect(0).says("vera", "almanac")
+        try await lab.trivet("console", "--add", "vera").expect(1).says("is limited to some stacks")
+        try await lab.trivet("console", "--remove", "vera").expect(0)
+    }
+
     @Test func `a new key for logins ends an invitation on every host`() async throws {
         let lab = try await Labs.shared.weather()
         func invitation() async throws -> String {

@@ -53,11 +53,16 @@ package struct AgentClient: Sendable {
 
     /// Passes on each chunk of the response as it arrives, until the agent or the caller ends the stream.
     package func stream(_ path: String, onChunk: ([UInt8]) async throws -> Void) async throws {
+        for try await chunk in try await open(path) { try await onChunk(Array(buffer: chunk)) }
+    }
+
+    /// Sends a GET request, and returns the response's body as it arrives.
+    func open(_ path: String) async throws -> Wire.Body {
         let response = try await translating { try await wire.open(path) }
         guard response.status == 200 else {
             throw refusal(response.status, Array(buffer: try await response.body.collect(upTo: 1 << 20)))
         }
-        for try await chunk in response.body { try await onChunk(Array(buffer: chunk)) }
+        return response.body
     }
 
     private func send(_ method: Wire.Method, _ path: String, _ body: [UInt8]?) async throws -> [UInt8] {

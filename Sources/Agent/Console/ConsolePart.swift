@@ -25,7 +25,7 @@ struct ConsolePart: AgentPart, StatusContributor {
         let settings = context.settings
         commandRunner = ConsoleCommandRunner(settings: settings, peers: context.peers, table: context.table)
         let name = settings.wayIn?.consoleName
-        guard name != nil || settings.wayIn?.isPublic == true, let key = HostFile.text(ConsoleSystem.key) else {
+        guard name != nil || settings.wayIn?.isPublic == true, let key = HostFile.text(context.paths.consoleKey) else {
             sessions = nil
             return
         }
@@ -44,6 +44,8 @@ struct ConsolePart: AgentPart, StatusContributor {
     /// The sessions for passkey logins, or nil if the estate has no console. Such an estate still has the signing key,
     /// because the links to unpublished stacks need it.
     private var consoleSessions: LoginSessions? { context.settings.wayIn?.consoleName == nil ? nil : sessions }
+
+    var gate: ConsoleGate { ConsoleGate(sessions: consoleSessions) }
 
     var services: [any Service] { consoleSessions.map { [$0.people] } ?? [] }
 
@@ -69,22 +71,37 @@ struct ConsolePart: AgentPart, StatusContributor {
         router.accept(ConsoleAPI.sharePeople) { call in
             await sessions.people.hear(Array(try await call.body().utf8))
         }
-        router.serve(ConsoleAPI.invite) { call in
-            guard let invitation = try? await call.body(),
-                ConsoleUsers.isName(invitation.person)
-            else {
-                throw AgentResponses.Refusal(
-                    .badRequest,
-                    "an invitation needs a role and a name of letters, digits, - and _"
-                )
-            }
-            return "https://\(sessions.name)/join#\(await sessions.link(for: invitation.person, invitation.role))"
-        }
+        addInvitationRoutes(to: router, sessions)
         router.accept(ConsoleAPI.removePerson) { call in
             let name = try call.parameter("name")
             await sessions.people.change { $0.remove(name) }
         }
         addCommandRoute(to: router, sessions)
+    }
+
+    private func addInvitationRoutes(to router: Router<BasicRequestContext>, _ sessions: LoginSessions) {
+        router.serve(ConsoleAPI.invite) { call -> String in
+            let invitation = try await call.body()
+            try await Self.checkInvitation(of: invitation.person, withLimit: false, sessions)
+            let token: String = await sessions.link(for: invitation.person, invitation.role)
+            return "https://\(sessions.name)/join#\(token)"
+        }
+        router.serve(ConsoleAPI.inviteLimited) { call -> String in
+            let invitation = try await call.body()
+            try await Self.checkInvitation(of: invitation.person, withLimit: true, sessions)
+            let token: String = await sessions.link(for: invitation.person, limitedTo: invitation.limit)
+            return "https://\(sessions.name)/join#\(token)"
+        }
+    }
+
+    private static func checkInvitation(of person: String, withLimit: Bool, _ sessions: LoginSessions) async throws {
+        guard ConsoleUsers.isName(person) else {
+            throw AgentResponses.Refusal(.badRequest, "an invitation needs a name of letters, digits, - and _")
+        }
+        guard let obstacle = await sessions.people.content.obstacle(toInviting: person, withLimit: withLimit) else {
+            return
+        }
+        throw AgentResponses.Refusal(.conflict, obstacle)
     }
 
     private func addPassRoutes(to router: Router<BasicRequestContext>, _ seal: TokenSigner) {
@@ -110,14 +127,25 @@ struct ConsolePart: AgentPart, StatusContributor {
         guard consoleSessions != nil else { return handlers.addGateRoutes(to: router) }
         handlers.addRoutes(to: router)
         ConsoleDetailsReader(context: context).addRoute(to: router)
+        limitedHandlers(sessions).addRoutes(to: router)
         addCommandRoute(to: router, sessions)
+    }
+
+    private func limitedHandlers(_ sessions: LoginSessions) -> LimitedHandlers {
+        let table = context.table
+        // This client has its own connections, so that followed logs cannot starve the agent's other requests.
+        return LimitedHandlers(sessions: sessions, agent: AgentClient(socket: context.paths.socket)) {
+            await table.cachedServicesIfIdle()
+        }
     }
 
     /// Adds the route that runs console commands. The agent that runs a forwarded command checks the session again.
     private func addCommandRoute(to router: Router<BasicRequestContext>, _ sessions: LoginSessions) {
-        router.serve(ConsoleAPI.runCommand) { call in
+        let limited: LimitedHandlers = limitedHandlers(sessions)
+        router.serve(ConsoleAPI.runCommand) { call -> ConsoleOutcome in
             guard let request = try? await call.body(), request.isAllowed,
-                let visitor = await sessions.visitor(request.session), visitor.role == .operate
+                let visitor = await sessions.holder(ofSession: request.session),
+                visitor.role == .operate || visitor.limit != nil
             else {
                 throw AgentResponses.Refusal(
                     .forbidden,
@@ -125,11 +153,15 @@ struct ConsolePart: AgentPart, StatusContributor {
                     isPlainText: true
                 )
             }
+            var scope: StackScope?
+            if visitor.limit != nil { scope = try await limited.authorize(request) }
             // The other commands record their own events.
             if request.words.first == "jobs", !request.isPassedOn {
                 await context.journal.note(who: visitor.person, what: "trivet jobs --run", subject: request.words[3])
             }
-            return try await commandRunner.perform(request, as: visitor.person)
+            var outcome: ConsoleOutcome = try await commandRunner.perform(request, as: visitor.person)
+            if let scope { outcome.lines = outcome.lines.map { scope.screened($0) } }
+            return outcome
         }
     }
 }

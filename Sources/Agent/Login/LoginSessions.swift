@@ -22,9 +22,16 @@ struct LoginSessions: Sendable {
     fileprivate static let month = 30 * 86400
 
     /// Creates an invitation token that registers one device. It expires after fifteen minutes.
-    func link(for person: String, _ role: ConsoleUsers.Role) async -> String {
+    func link(for person: String, _ role: ConsoleUsers.Role, number: String = LoginSessions.number()) async -> String {
         let round = await people.content.rounds[person, default: 0]
-        return seal.write("link", [person, role.rawValue, "\(round)", "\(TaskClock.unixTime + 900)", Self.number()])
+        return seal.write("link", [person, role.rawValue, "\(round)", "\(TaskClock.unixTime + 900)", number])
+    }
+
+    /// Sets a person's limit, and creates an invitation token. An older agent takes it for a guest's.
+    func link(for person: String, limitedTo limit: StackLimit) async -> String {
+        let now = TaskClock.unixTime
+        await people.change { $0.setLimit(limit, of: person, now: now) }
+        return await link(for: person, .guest, number: ConsoleUsers.limitedLinkPrefix + Self.number())
     }
 
     /// Creates a single-use challenge for a passkey to sign. It expires after five minutes.
@@ -143,6 +150,8 @@ struct LoginSessions: Sendable {
         var age: Int
         /// The time of the login with the passkey, from which the token descends.
         var loginTime: Int
+        /// The stacks that the holder sees in the console. Such a holder's role is `guest`.
+        var limit: StackLimit?
 
         /// Returns the fields of a new token, which the same logout revokes.
         func words(at now: Int) -> [String] { [device, round, "\(now)", "\(loginTime)"] }
@@ -168,7 +177,8 @@ struct LoginSessions: Sendable {
             person: device.person,
             role: device.role,
             age: age,
-            loginTime: loginTime
+            loginTime: loginTime,
+            limit: people.limit(of: device)
         )
     }
 
@@ -176,7 +186,7 @@ struct LoginSessions: Sendable {
         await holder(of: seal.read("session", session) ?? [], lifetime: Self.month)
     }
 
-    /// Returns the console's user, or nil if the session is invalid, has expired or belongs to a guest.
+    /// Returns the console's user, or nil if the session is invalid, has expired, or is a guest's or a limited one.
     func visitor(_ session: String) async -> ConsoleVisitor? {
         guard let holder = await holder(ofSession: session), holder.role != .guest else { return nil }
         return ConsoleVisitor(person: holder.person, role: holder.role)

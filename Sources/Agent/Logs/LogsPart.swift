@@ -21,14 +21,20 @@ struct LogsPart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         addConsoleRoutes(to: router)
+        addStream(LogsAPI.streamOfStacks, to: router)
         router.serve(LogsAPI.lastLines) { call in
             let count: Int = call.query("tail").flatMap { Int($0) } ?? 10
             return try await lastLines(max(1, min(count, 1000)), ofTask: try call.parameter("id"))
         }
     }
 
-    func addConsoleRoutes(to router: Router<BasicRequestContext>) {
-        router.serveRaw(LogsAPI.stream) { call in
+    func addConsoleRoutes(to router: Router<BasicRequestContext>) { addStream(LogsAPI.stream, to: router) }
+
+    private func addStream(
+        _ route: AgentRoute<NoContent, JSONLines<LogMessage>>,
+        to router: Router<BasicRequestContext>
+    ) {
+        router.serveRaw(route) { call in
             guard let query = LogsAPI.read({ call.query($0) }) else {
                 throw AgentResponses.Refusal(.badRequest, "the request for logs is not valid; see `trivet logs --help`")
             }

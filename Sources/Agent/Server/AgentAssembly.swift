@@ -75,6 +75,7 @@ struct AgentAssembly {
             journal: context.journal,
             metrics: metrics,
             swarm: core.swarmHandlers,
+            consoleGate: parts.console.gate,
             parts: parts.all
         )
     }

@@ -7,6 +7,7 @@ struct AgentParts {
     let packageUpdates: PackageUpdatesPart
     let imageUpdates: ImageUpdatesPart
     let releases: ReleasesPart
+    let console: ConsolePart
     /// All parts, in start order. A new system adds its part here, and to `SimulatedParts` in the tests.
     let all: [any AgentPart]
 
@@ -25,6 +26,7 @@ struct AgentParts {
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
         let copies = CopiesPart(context: context, volumes: volumes.files)
         releases = ReleasesPart(updates: imageUpdates.controller)
+        console = ConsolePart(context)
         all = [
             AgentStops(host: context.settings.host),
             MeshPart(settings: context.settings, journal: context.journal),
@@ -48,7 +50,7 @@ struct AgentParts {
             RequestsPart(context),
             monitoring,
             JobsPart(context, heartbeats: monitoring.heartbeats),
-            ConsolePart(context),
+            console,
             imageUpdates,
             releases,
             copies,

@@ -13,6 +13,7 @@ struct AgentServer: Sendable {
     let journal: Journal
     let metrics: Metrics
     let swarm: SwarmHandlers
+    let consoleGate: ConsoleGate
     let parts: [any AgentPart]
 
     /// Builds the API router.
@@ -34,6 +35,8 @@ struct AgentServer: Sendable {
     /// Builds the restricted API for the public console process: the data for its pages, and the parts' console routes.
     func routerForConsole() -> Router<BasicRequestContext> {
         let router = Router()
+        // The gate goes first, because a middleware applies only to the routes that are added after it.
+        router.add(middleware: consoleGate)
         for part in parts { part.addConsoleRoutes(to: router) }
         let all = self.router(isForPeers: true).buildResponder()
         let shown = [

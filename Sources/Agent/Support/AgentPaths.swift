@@ -14,6 +14,7 @@ struct AgentPaths: Sendable {
     var olderPeers = "/var/lib/trivet/older-peers"
     var heartbeats = "/var/lib/trivet/heartbeats.json"
     var people = "/var/lib/trivet/people.json"
+    var consoleKey = ConsoleSystem.key
     var maintenance = "/var/lib/trivet/maintenance.json"
     var oldServers = OldServerLinks.directory
     var pages = EdgePages.directory

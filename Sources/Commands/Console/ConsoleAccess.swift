@@ -21,16 +21,13 @@ struct ConsoleAccess {
                 next: "add `console: { name: console.weather.example }` to \(workspace.file), then run `trivet apply`"
             )
         }
-        if let person = command.add {
+        if let person = command.add, !command.stacks.isEmpty {
+            try await invite(person, to: command.stacks, isReadOnly: command.view)
+        } else if let person = command.add {
             let role: ConsoleUsers.Role = command.guest ? .guest : (command.view ? .view : .operate)
             if command.guest { try await refuseConsoleUser(person) }
             let link = try await agents.send(ConsoleAPI.invite, ConsoleInvitation(person: person, role: role))
-            print(link)
-            Terminal.say("open this link on \(person)'s device within 15 minutes; it works only once")
-            let code = Command("qrencode", ["--type=UTF8", "--output=-"], input: link)
-            if Terminal.isInteractive, let picture = try? await Shell.run(code), picture.succeeded {
-                print(picture.output)
-            }
+            await show(link, for: person)
         } else if let person = command.remove {
             let isKnown = try await ConsoleUsersClient(agents.context).revoke(person)
             // Invitation links are signed and not stored, so an unknown person may still have had one.
@@ -41,6 +38,29 @@ struct ConsoleAccess {
             )
         } else {
             try Listing.print(try await known(), as: .text)
+        }
+    }
+
+    private func invite(_ person: String, to stacks: [String], isReadOnly: Bool) async throws {
+        let result = try await ConsoleUsersClient(agents.context).invite(person, to: stacks, isReadOnly: isReadOnly)
+        await show(result.link, for: person)
+        guard result.unconfirmed.isEmpty else {
+            throw Failure(
+                .failed,
+                "\(result.unconfirmed.joined(separator: ", ")) may still apply the earlier limit of \(person)",
+                next: "check `trivet status`, then run the same command again"
+            )
+        }
+        let names: String = Set(stacks).sorted().joined(separator: ", ")
+        Terminal.say("\(person) can \(isReadOnly ? "view" : "operate") only \(names), on all devices")
+    }
+
+    private func show(_ link: String, for person: String) async {
+        print(link)
+        Terminal.say("open this link on \(person)'s device within 15 minutes; it works only once")
+        let code = Command("qrencode", ["--type=UTF8", "--output=-"], input: link)
+        if Terminal.isInteractive, let picture = try? await Shell.run(code), picture.succeeded {
+            print(picture.output)
         }
     }
 
@@ -56,17 +76,26 @@ struct ConsoleAccess {
 
     private func known() async throws -> [KnownDevice] {
         let people = try await ConsoleUsersClient(agents.context).users()
-        return people.allDevices.filter { !$0.isRemoved }.sorted { ($0.person, $0.added) < ($1.person, $1.added) }
-            .map {
-                KnownDevice(person: $0.person, role: $0.role, since: Date(timeIntervalSince1970: Double($0.added)))
-            }
+        var services: [ServiceStatus]?
+        if people.limits != nil { services = try? await agents.get(SwarmAPI.services) }
+        let devices: [ConsoleUsers.Device] = people.allDevices.filter { !$0.isRemoved }
+        return devices.sorted { ($0.person, $0.added) < ($1.person, $1.added) }.map { device -> KnownDevice in
+            let limit: StackLimit? = people.limit(of: device)
+            return KnownDevice(
+                person: device.person,
+                role: limit?.role ?? device.role,
+                since: Date(timeIntervalSince1970: Double(device.added)),
+                stacks: limit?.summary(among: services) ?? (device.role == .guest ? "none" : "all")
+            )
+        }
     }
 }
 
 private struct KnownDevice: Listable {
-    static let columns = ["PERSON", "ROLE", "SINCE"]
+    static let columns = ["PERSON", "ROLE", "SINCE", "STACKS"]
     var person: String
     var role: ConsoleUsers.Role
     var since: Date
-    var cells: [String] { [person, role.rawValue, since.ISO8601Format()] }
+    var stacks: String
+    var cells: [String] { [person, role.rawValue, since.ISO8601Format(), stacks] }
 }

@@ -27,6 +27,7 @@ struct ConsoleCommand: AsyncParsableCommand {
               trivet console --port 8000
               trivet console --add ann          invite Ann, who can restart and move services
               trivet console --add bob --read-only   invite Bob with read-only access
+              trivet console --add eve --stack site  invite Eve, who sees and operates only the stack site
               trivet console --add bob --guest  invite Bob only to the routes whose `login` lists him
               trivet console --users
               trivet console --remove ann       revoke all of Ann's devices
@@ -40,6 +41,15 @@ struct ConsoleCommand: AsyncParsableCommand {
         String?
     @Flag(name: [.customLong("read-only"), .long], help: "Grant read-only access. Requires --add.") var view = false
     @Flag(help: "Grant access only to routes with a login, and not to the console. Requires --add.") var guest = false
+    @Option(
+        name: .customLong("stack"),
+        help: ArgumentHelp(
+            "Limit the person to this stack, on all devices. Repeat it for several. Requires --add.",
+            valueName: "stack"
+        ),
+        completion: .estate(.stacks)
+    )
+    var stacks: [String] = []
     @Option(help: ArgumentHelp("Revoke all devices of this person.", valueName: "person")) var remove: String?
     @Flag(name: [.customLong("users"), .long], help: "List the people who can log in to the console on the hosts.")
     var people = false
@@ -63,6 +73,10 @@ struct ConsoleCommand: AsyncParsableCommand {
             throw ValidationError("--guest requires --add, as in: trivet console --add bob --guest")
         }
         if guest, view { throw ValidationError("use only one of --guest and --read-only") }
+        if !stacks.isEmpty, add == nil {
+            throw ValidationError("--stack requires --add, as in: trivet console --add eve --stack site")
+        }
+        if guest, !stacks.isEmpty { throw ValidationError("use only one of --guest and --stack") }
         if let name = add ?? remove, !ConsoleUsers.isName(name) {
             throw ValidationError(
                 "`\(name)` is not a valid name for a person: use letters, digits, - and _, such as ann-lee"

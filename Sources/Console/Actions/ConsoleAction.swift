@@ -115,6 +115,11 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         [.restart, .pause, .resume, .scale, .move, .update, .skip, .back, .rollback, .run].contains(self)
     }
 
+    /// Whether the action is offered to a user who is limited to some stacks. ``StackScope`` decides in the agent.
+    private var staysInStack: Bool {
+        [.restart, .pause, .resume, .scale, .update, .skip, .back, .run, .rollback].contains(self)
+    }
+
     /// The reports that the action's confirmation page needs.
     var needs: ConsoleDetails.Selection? {
         switch self {
@@ -134,6 +139,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         guard snapshot.visitor.rights == .all || (snapshot.visitor.rights == .services && isOfService) else {
             return false
         }
+        guard snapshot.visitor.stacks == nil || staysInStack else { return false }
         // Moving and draining need another host for the services.
         let hasOthers = snapshot.status.hosts.count > 1
         switch self {

@@ -12,22 +12,45 @@ struct PasskeyLogin: ConsoleLogin {
 
     let name: String
     let agent: Wire
+    /// The one limited user whom this login admits, or nil to admit the users without a limit.
+    var limited: LimitedVisitor?
+    /// The session that was admitted last. All that this login admits may read the same.
+    let lastSession = Shared("")
 
     func isOwn(_ authority: String?) -> Bool { authority?.lowercased() == name }
 
     func visitor(_ request: Request) async throws -> Visitor? {
         guard isOwn(request.head.authority), let session = session(request) else { return nil }
-        guard let answer = try? await agent.send(.get, ConsoleAPI.visitor.filling(session).target) else {
-            throw HTTPError(.serviceUnavailable, message: "this host's agent does not respond: reload the page")
+        var visitor = Visitor(session: session)
+        if let limited {
+            guard try await limitedVisitor(request) == limited else { return nil }
+            visitor.name = limited.person
+            visitor.rights = limited.isReadOnly ? .reading : .services
+            visitor.stacks = limited.stacks
+        } else {
+            guard let known = try await ask(ConsoleAPI.visitor.filling(session), session), known.role != .guest else {
+                return nil
+            }
+            visitor.name = known.person
+            visitor.rights = known.role == .operate ? .services : .reading
         }
+        lastSession.change { $0 = session }
+        return visitor
+    }
+
+    /// Returns the logged-in user if they are limited to some stacks.
+    func limitedVisitor(_ request: Request) async throws -> LimitedVisitor? {
+        guard isOwn(request.head.authority), let session = session(request) else { return nil }
+        return try await ask(ConsoleAPI.limitedVisitor.limited, session)
+    }
+
+    /// Asks the agent about a session. Returns nil if the agent refuses it.
+    private func ask<Value: Decodable>(_ route: AgentRoute<NoContent, Value>, _ session: String) async throws -> Value?
+    {
+        guard let answer = try? await agent.send(.get, route.target, headers: [(ConsoleAPI.sessionHeader, session)])
+        else { throw HTTPError(.serviceUnavailable, message: "this host's agent does not respond: reload the page") }
         guard answer.status == 200 else { return nil }
-        let known = try StatusCoding.decoder().decode(ConsoleVisitor.self, from: Data(answer.body))
-        guard known.role != .guest else { return nil }
-        return Visitor(
-            name: known.person,
-            rights: known.role == .operate ? .services : .reading,
-            session: session
-        )
+        return try StatusCoding.decoder().decode(Value.self, from: Data(answer.body))
     }
 
     func loginResponse(_ request: Request) async -> Response {

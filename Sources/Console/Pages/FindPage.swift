@@ -40,11 +40,11 @@ struct FindPage: Page {
                 Hit(name: "\(action.title) \(service)", kind: "action", link: action.address(service))
             }
         }
+        let hosts: [Hit] = snapshot.status.hosts.map { Hit(name: $0.name, kind: "host", link: "/hosts/\($0.name)") }
+        let places: [Hit] = (hosts + pages).filter { snapshot.visitor.mayOpen($0.link) }
         let stacks: [Hit] = snapshot.stackSources.names.map { Hit(name: $0, kind: "stack", link: "/stacks/\($0)") }
-        let named: [Hit] = stacks + services.map { Hit(name: $0, kind: "service", link: "/services/\($0)") }
-        return named
-            + snapshot.status.hosts.map { Hit(name: $0.name, kind: "host", link: "/hosts/\($0.name)") }
-            + pages
+        return stacks + services.map { Hit(name: $0, kind: "service", link: "/services/\($0)") }
+            + places
             + snapshot.containers.filter { $0.service.isEmpty }.map {
                 Hit(name: $0.name, kind: "container on \($0.host)", link: "/services/\($0.id)")
             }

@@ -12,9 +12,11 @@ struct Menu {
 
     init(on path: String, for visitor: Visitor) {
         currentPath = path
-        groups = Self.groups.map { group in
+        let offered: [[any Page.Type]] = Self.groups.map { group in
             group.map { type(of: $0) }.filter { visitor.rights == .all || $0 != TerminalsPage.self }
         }
+        let allowed: [[any Page.Type]] = offered.map { group in group.filter { visitor.mayOpen($0.path) } }
+        groups = allowed.filter { !$0.isEmpty }
     }
 
     /// The `popover` attribute makes the menu work without JavaScript.

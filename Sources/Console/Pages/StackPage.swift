@@ -70,6 +70,7 @@ struct StackPage: Page {
     }
 
     private func backups(_ stack: StackSummary, _ snapshot: Snapshot, _ now: Date) -> HTML {
+        guard snapshot.visitor.stacks == nil else { return "" }
         let rows: [HTML]? = stack.backups?.map { (backup: StackSummary.Backup) -> HTML in
             let age: String = backup.saved.map { PageText.ago($0, now) } ?? "never"
             var last: HTML = backup.saved == nil ? PageText.warning(age) : PageText.good(age)

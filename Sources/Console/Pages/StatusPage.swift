@@ -28,9 +28,10 @@ struct StatusPage: Page {
         let news = news(snapshot)
         // The banner already shows the first problem, so the list omits it.
         let isInBanner = snapshot.isLive(now) && !status.verdict.well
+        let hosts: [HostStatus] = snapshot.visitor.mayOpen(HostsPage.path) ? status.hosts : []
         return """
             \(banner(snapshot, now, next: news.first?.next ?? ""))
-            <div class="legs">\(status.hosts.map { hostCard($0, snapshot) })</div>
+            <div class="legs">\(hosts.map { hostCard($0, snapshot) })</div>
             \(todo(Array(news.dropFirst(isInBanner ? 1 : 0))))
             <div class="two">
             <section><div class="head"><h2>Stacks</h2><a href="/services">\(PageText.count(status.services.count, "service"))</a></div>\
@@ -48,10 +49,11 @@ struct StatusPage: Page {
         if let sites = verdict.sites { first = "\(PageText.sentence(sites)) \(first)" }
         let others = more > 0 ? ", and \(PageText.count(more, "other problem"))" : ""
         // A single host is never fault-tolerant, so that needs no warning.
-        let second =
+        let tolerance: String =
             snapshot.status.hosts.count == 1
             ? "everything runs on one host"
             : verdict.mayLoseAHost ? snapshot.status.toleranceSentence : "not fault-tolerant"
+        let second: String = snapshot.visitor.stacks.map { "you have access to \(PageText.list($0))" } ?? tolerance
         let running = snapshot.containers.count { $0.state == .running }
         guard snapshot.isLive(now) else {
             let before = PageText.age(Int(now.timeIntervalSince(snapshot.at)))

@@ -1,4 +1,3 @@
-import Escaping
 import Estate
 import FoundationEssentials
 import Platform
@@ -23,18 +22,7 @@ struct TrafficPage: Page {
     var needs: ConsoleDetails.Selection? { RoutesPage().needs }
 
     /// The PromQL queries, in the order of the headings.
-    var queries: [String] {
-        let selector = route.isEmpty ? #"route=~".+""# : "route=\(Quote.prometheusLabel(route))"
-        let window: Int = max(300, MetricQuery("", seconds: Periods.seconds(period)).step)
-        let all = "sum by (route) (rate(trivet_route_requests_total{\(selector)}[\(window)s]))"
-        let failed = "sum by (route) (rate(trivet_route_requests_total{\(selector),class=\"5xx\"}[\(window)s]))"
-        let buckets = "sum by (route, le) (rate(trivet_route_seconds_bucket{\(selector)}[\(window)s]))"
-        // A route without requests has no error rate and no response time, so the inner conditions leave it out.
-        let exact = [
-            "60 * \(all)", "100 * \(failed) / (\(all) > 0)", "1000 * (histogram_quantile(0.95, \(buckets)) >= 0)",
-        ]
-        return exact.map { "round(\($0), 0.01)" }
-    }
+    var queries: [String] { RouteTraffic.queries(route: route, seconds: Periods.seconds(period)) }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let list = RoutesPage().body(snapshot, now)

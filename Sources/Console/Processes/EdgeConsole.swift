@@ -37,10 +37,7 @@ package enum EdgeConsole {
         let console = name.map { name in
             let quick = Wire(http: http, socket: agent, deadline: .seconds(6))
             let patient = Wire(http: http, socket: agent, deadline: .seconds(430))
-            return ConsoleServer(
-                source: HostSource(agent: quick, slowAgent: patient),
-                login: PasskeyLogin(name: name, agent: quick)
-            )
+            return HostedConsole(name: name, agent: quick, slowAgent: patient)
         }
         console?.addRoutes(to: router)
         // The logins have their own connections, so that followed logs and a site's visitors cannot starve each other.
@@ -57,7 +54,7 @@ package enum EdgeConsole {
         try await serve(application, console: console)
     }
 
-    private static func serve(_ application: some ApplicationProtocol, console: ConsoleServer?) async throws {
+    private static func serve(_ application: some ApplicationProtocol, console: HostedConsole?) async throws {
         let executor = EventLoopExecutor(application.eventLoopGroup.next())
         defer { withExtendedLifetime(executor) {} }
         try await withThrowingTaskGroup(of: Void.self) { group in

@@ -12,13 +12,20 @@ struct HostSource: ConsoleSource {
     let agent: Wire
     /// A connection to the agent with a long timeout, for actions.
     let slowAgent: Wire
+    /// A session of one of the users who share this source. The agent gives no report without one.
+    var session = Shared("")
+    /// Whether those users are limited to some stacks.
+    var isLimited = false
+
+    private var prefix: String { isLimited ? ConsoleAPI.limitedPrefix : "" }
+    private var headers: [(String, String)] { [(ConsoleAPI.sessionHeader, session.value)] }
 
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {
-        try await Snapshot.follow(ask: { try await agent.send(.get, $0).text }, hear: hear)
+        try await Snapshot.follow(ask: { try await text(at: $0) }, hear: hear)
     }
 
     func text(at target: String) async throws -> String {
-        try await agent.send(.get, target).text
+        try await agent.send(.get, prefix + target, headers: headers).text
     }
 
     func withLogs(_ body: @escaping @Sendable (@escaping LogReader.Fetch) async throws -> Void) async throws {
@@ -27,7 +34,7 @@ struct HostSource: ConsoleSource {
 
     private func lines(_ path: String, _ hear: @escaping LogReader.MessageHandler) async throws {
         var rest: [UInt8] = []
-        let response = try await agent.open(path)
+        let response = try await agent.open(prefix + path, headers: headers)
         guard response.status == 200 else {
             let words = String(buffer: try await response.body.collect(upTo: 1 << 16))
             throw Planning.Failure(.failed, "the agent responded with HTTP \(response.status)", words: words)

@@ -13,4 +13,6 @@ package struct Visitor: Sendable, Equatable {
     package var rights = Rights.all
     /// The session token that identifies the user to the agents. It is empty in the local console, which uses SSH.
     package var session = ""
+    /// The stacks to which the agent limits the user, or nil if they see the whole estate.
+    package var stacks: [String]?
 }

@@ -1,11 +1,12 @@
 import AgentAPI
 import Estate
 import Planning
+import Platform
 package import Systems
 import Workspace
 
-/// Lists and revokes the people who can log in. It asks every host over SSH, because a host that is cut off from the
-/// private network still admits visitors. It does not take the estate's lock, so that it works during an apply.
+/// Lists, limits and revokes the people who can log in. It asks every host over SSH, because a host that is cut off
+/// from the private network still admits visitors. It does not take the estate's lock, so it works during an apply.
 package struct ConsoleUsersClient: Workflow {
     /// The most removals that one host gets. Each raises the person's counter by one.
     private static let attemptLimit = 100
@@ -22,6 +23,37 @@ package struct ConsoleUsersClient: Workflow {
             guard !copies.byHost.isEmpty else { throw Failures(all: failures) }
             for failure in failures { say("\(failure.host ?? "a host") does not respond: \(failure.what)") }
             return Self.merged(copies)
+        }
+    }
+
+    /// Limits a person to some stacks, and creates an invitation.
+    ///
+    /// - Returns: the link, and the hosts that may still apply the person's earlier limit.
+    package func invite(_ person: String, to stacks: [String], isReadOnly: Bool) async throws
+        -> (link: String, unconfirmed: [String])
+    {
+        let estate = try workspace.estate()
+        return try await connections.withAll(estate.hosts) { hosts -> (link: String, unconfirmed: [String]) in
+            let changer = try await ServiceChanger.find(among: hosts, time: time) { _ in }
+            let limit = try StackLimit.granting(stacks, isReadOnly: isReadOnly, among: try await changer.services())
+            let before: ConsoleUsers = Self.merged(await Self.read(from: hosts))
+            if let obstacle = before.obstacle(toInviting: person, withLimit: true) { throw Failure(.refused, obstacle) }
+            let invitation = LimitedInvitation(person: person, limit: limit)
+            let link: String = try await hosts.ask(
+                ConsoleAPI.inviteLimited,
+                invitation,
+                of: hosts.reachable,
+                within: 15
+            )
+            guard before.isLimited(person) else { return (link: link, unconfirmed: []) }
+            let copies = await Self.read(from: hosts)
+            let unconfirmed: [String] = estate.hosts.map(\.name).filter { host in
+                guard let users = copies.byHost[host] else { return true }
+                // A host without any limit treats the person as a guest.
+                guard let known = users.limits?[person] else { return false }
+                return known.stacks != limit.stacks || known.isReadOnly != isReadOnly
+            }
+            return (link: link, unconfirmed: unconfirmed)
         }
     }
 

@@ -11,6 +11,8 @@ package struct LogQuery: Sendable, Equatable {
 
     /// The stacks, services, replicas, hosts, tasks or containers to read. An empty list selects all containers.
     package var names: [String]
+    /// The only stacks whose containers ``names`` can select, or nil for all containers.
+    package var stacks: [String]?
     /// Limits the request to one host.
     package var host: String?
     package var range: LogRange
@@ -47,7 +49,8 @@ package struct LogQuery: Sendable, Equatable {
     }
 
     package func selects(_ container: ContainerStatus) -> Bool {
-        names.isEmpty || names.contains { container.matches($0) }
+        guard stacks?.contains(container.stack) ?? true else { return false }
+        return names.isEmpty || names.contains { container.matches($0) }
     }
 
     /// The source of a container's lines: its replica, its global service, or its own name if it was asked for.

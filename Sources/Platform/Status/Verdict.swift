@@ -42,10 +42,8 @@ package struct Verdict: Sendable, Equatable, Codable {
         }
         let postgres = PostgresStatus(hosts)
         addProblems(of: storage, database, postgres, to: &found)
-        for service in services { found.add(problem(of: service), as: service.running == 0 ? .outage : .degraded) }
-        let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
-        let served: [RouteStatus] = routes.filter { !idle.contains($0.service) }
-        for route in served { found.add(problem(of: route), as: .outage) }
+        let served: [RouteStatus] = servedRoutes(among: routes, of: services)
+        addProblems(ofServices: services, routes: served, to: &found)
         if found.hasEffects { found.add(booting(hosts), as: .booting) }
         if database != nil || postgres != nil || services.contains(where: { $0.keepsFiles == true }) {
             found.add(hosts.compactMap(\.safeguards).problems, as: .overdue)
@@ -72,6 +70,30 @@ package struct Verdict: Sendable, Equatable, Codable {
             sites: sites,
             consequences: found.consequences.isEmpty ? nil : found.consequences
         )
+    }
+
+    /// Evaluates some stacks alone. The result says nothing about hosts or fault tolerance.
+    static func judge(services: [ServiceStatus], routes: [RouteStatus], removedStacks: [String]) -> Verdict {
+        var found = ProblemList()
+        let removals: [String] = removedStacks.map { "the stack \($0) was removed or replaced" }
+        found.add(removals, as: .outage)
+        addProblems(ofServices: services, routes: servedRoutes(among: routes, of: services), to: &found)
+        let problems = found.sorted
+        return Verdict(well: problems.isEmpty, mayLoseAHost: false, problems: problems, line: health(found))
+    }
+
+    private static func servedRoutes(among routes: [RouteStatus], of services: [ServiceStatus]) -> [RouteStatus] {
+        let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
+        return routes.filter { !idle.contains($0.service) }
+    }
+
+    private static func addProblems(
+        ofServices services: [ServiceStatus],
+        routes: [RouteStatus],
+        to found: inout ProblemList
+    ) {
+        for service in services { found.add(problem(of: service), as: service.running == 0 ? .outage : .degraded) }
+        for route in routes { found.add(problem(of: route), as: .outage) }
     }
 
     private static func addProblems(

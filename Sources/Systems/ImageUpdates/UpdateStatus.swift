@@ -55,6 +55,14 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     /// The most recent update, or nil if a different image has been deployed since.
     package var last: Last?
 
+    package init(name: String, stack: String, services: [String], policy: UpdatePolicy, image: String) {
+        self.name = name
+        self.stack = stack
+        self.services = services
+        self.policy = policy
+        self.image = image
+    }
+
     /// Builds the update status of a group of services that share an image.
     ///
     /// - Parameters:
@@ -133,5 +141,11 @@ package struct ImageUpdateRequest: Sendable, Codable {
         self.unit = unit
         self.image = image
         self.who = who
+    }
+}
+
+extension UpdateStatus.New {
+    package init(image: String, change: String, since: Date) {
+        self.init(image: image, change: change, since: since, link: nil, caution: nil, isAsked: false)
     }
 }

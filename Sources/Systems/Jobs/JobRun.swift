@@ -35,6 +35,14 @@ package struct JobStatus: Sendable, Equatable, Codable {
     package var next: Date
     package var runs: [JobRun]
 
+    package init(name: String, service: String, at: String, next: Date) {
+        self.name = name
+        self.service = service
+        self.at = at
+        self.next = next
+        runs = []
+    }
+
     package init(_ job: Job, next: Date, runs: [JobRun]) {
         name = job.name
         service = "\(job.stack)_\(job.service)"

@@ -7,7 +7,7 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
         case view
         /// Can read everything and change services.
         case operate
-        /// Can open the routes that list them, and nothing of the console.
+        /// Can open the routes that list them, and nothing of the console without a ``StackLimit``.
         case guest
     }
 
@@ -36,10 +36,16 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
     package var devices: [String: Device] = [:]
     /// The devices of guests. They have their own key, which older agents ignore, because those cannot decode the role.
     package private(set) var guests: [String: Device]?
+    /// The limits of the users who see only some stacks, by name. Their devices are stored as guests, so that an older
+    /// agent, which ignores and drops this key, gives them less and never more.
+    package private(set) var limits: [String: StackLimit]?
     /// A logout counter for each user and each device. Incrementing it invalidates their earlier sessions.
     package var rounds: [String: Int] = [:]
     /// The login challenges and tickets that have been used, with their expiry times in seconds since 1970.
     package var answered: [String: Int] = [:]
+
+    /// Begins the ``Device/link`` of a limited user's device. Older agents keep it unchanged.
+    package static let limitedLinkPrefix = "stacks-"
 
     package init() {}
 
@@ -56,6 +62,39 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
         }
     }
 
+    /// Returns the limit under which a guest's device opens the console, or nil for any other device.
+    package func limit(of device: Device) -> StackLimit? {
+        device.role == .guest && device.link.hasBytePrefix(Self.limitedLinkPrefix) ? limits?[device.person] : nil
+    }
+
+    /// Whether a person has a limited device, or may still have an invitation for one.
+    package func isLimited(_ person: String) -> Bool {
+        limits?[person]?.round == rounds[person, default: 0]
+            || allDevices.contains { $0.person == person && !$0.isRemoved && limit(of: $0) != nil }
+    }
+
+    /// Explains why an invitation would leave a person with both limited and unlimited devices, or returns nil.
+    package func obstacle(toInviting person: String, withLimit: Bool) -> String? {
+        let removal = "first run `trivet console --remove \(person)`"
+        guard withLimit else {
+            return isLimited(person)
+                ? "\(person) is limited to some stacks: name them with --stack, or \(removal)" : nil
+        }
+        let isUnlimited: Bool = devices.values.contains { $0.person == person && !$0.isRemoved }
+        return isUnlimited ? "\(person) has a device that sees all stacks: to limit \(person), \(removal)" : nil
+    }
+
+    /// Replaces the limit of all of a person's limited devices. The first limit revokes earlier invitations.
+    package mutating func setLimit(_ limit: StackLimit, of person: String, now: Int) {
+        if !isLimited(person) { rounds[person, default: 0] += 1 }
+        var all: [String: StackLimit] = limits ?? [:]
+        var new = limit
+        new.revision = max(now, (all[person]?.revision ?? 0) + 1)
+        new.round = rounds[person, default: 0]
+        all[person] = new
+        limits = all
+    }
+
     /// Whether a word is a valid user, service or host name: letters, digits, `-`, `_` and `.`.
     package static func isPlain(_ word: String) -> Bool {
         (1...128).contains(word.utf8.count) && word.first != "-"
@@ -69,6 +108,7 @@ package struct ConsoleUsers: Sendable, Equatable, Codable {
     package mutating func merge(_ other: Self) {
         devices.merge(other.devices, uniquingKeysWith: Self.merged)
         if let theirs = other.guests { guests = (guests ?? [:]).merging(theirs, uniquingKeysWith: Self.merged) }
+        if let theirs = other.limits { limits = (limits ?? [:]).merging(theirs, uniquingKeysWith: StackLimit.merged) }
         rounds.merge(other.rounds) { max($0, $1) }
         answered.merge(other.answered) { max($0, $1) }
     }
