@@ -104,6 +104,7 @@ nav:
       - internals/failover.md
       - internals/releases.md
       - internals/updates.md
+      - internals/copies.md
       - internals/edge.md
       - internals/files.md
       - internals/database.md

@@ -38,6 +38,7 @@ enum EndToEnd {
     @Suite struct Alerts {}
     @Suite struct Backups {}
     @Suite struct Updates {}
+    @Suite struct Copies {}
     @Suite struct DayTwo {}
     @Suite struct Replacing {}
     @Suite struct Faults {}

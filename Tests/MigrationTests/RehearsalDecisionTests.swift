@@ -131,29 +131,4 @@ import Testing
         #expect(OldListener.all(in: sockets, of: ["apache2"]) == apache)
     }
 
-    @Test func `a service's copy has no route, port, outside network or writable real data`() throws {
-        let text = """
-            {"Name": "shop_web", "Labels": {"trivet.routes": "a.example"}, "EndpointSpec": {"Ports": [{}]},
-             "TaskTemplate": {"Networks": [{"Target": "real", "Aliases": ["web"]}], "ContainerSpec": {"Mounts": [
-               {"Type": "volume", "Source": "shop_files", "Target": "/a"},
-               {"Type": "volume", "Source": "other", "Target": "/b"},
-               {"Type": "bind", "Source": "/srv/x", "Target": "/c"},
-               {"Type": "bind", "Source": "/var/run/docker.sock", "Target": "/d"}]}}}
-            """
-        let model = try JSONDecoder().decode(JSONValue.self, from: Data(text.utf8))
-        let spec = RehearsalServices(app: "shop", node: "n", copies: ["shop_files": "/copy"]).spec(
-            named: "c",
-            like: model
-        )
-        let mounts = spec["TaskTemplate"]["ContainerSpec"]["Mounts"].items
-        let sources: [String?] = mounts.map { $0["Source"].text }
-        let networks: JSONValue = [["Target": "trivet-rehearsal", "Aliases": ["web", "shop_web"]]]
-        #expect(sources == ["/copy", nil, "/srv/x"])
-        #expect(mounts.last?["ReadOnly"] == JSONValue.bool(true))
-        #expect(spec["TaskTemplate"]["Networks"] == networks)
-        #expect(spec["Labels"][Labels.routes] == JSONValue.null)
-        #expect(spec["EndpointSpec"]["Ports"] == JSONValue.null)
-        let arguments = RehearsalServices.networkArguments(around: "10.77.255.1")
-        #expect(arguments.contains("--internal") && arguments.contains("--ip-range=10.77.255.128/25"))
     }
-}

@@ -1,3 +1,4 @@
+import DataStores
 import Engines
 import Estate
 import FoundationEssentials
@@ -210,18 +211,11 @@ import Testing
         let scratch = try ScratchDirectory()
         let docker = StubServer { _ in .json(#"{"message": "broken"}"#, status: 500) }
         defer { docker.stop() }
-        let commands = Mutex<[String]>([])
-        let host = context { command in
-            commands.withLock { $0.append(command.description) }
-            return CommandResult(status: 0)
-        }
-        let space = RehearsalSpace(context: host, directory: scratch["copy"], changes: scratch["changes"])
-        await #expect(throws: Docker.Failure.self) {
-            try await Rehearsal(host, docker: Docker.Client(socket: docker.path), space: space).run()
-        }
-        let last = commands.withLock { Array($0.suffix(3)) }
-        #expect(last.first?.contains("ExecStopPost=-/bin/sh \(scratch["copy"])/remove.sh") == true)
-        #expect(last.last?.contains("docker service rm") == true)
+        var run = CopyRun(context { _ in CommandResult(status: 0) }.rehearsedCopy, docker: Docker.Client(socket: docker.path), log: JobLog { _ in })
+        (run.paths.directory, run.paths.changes, run.paths.states) = (scratch["copy"], scratch["changes"], scratch["states"])
+        await #expect(throws: Docker.Failure.self) { try await run.with { _ in } }
+        #expect(try FileSystem.names(in: scratch["copy"]).isEmpty)
+        #expect(docker.requests.last?.target.contains("/services") == true)
     }
 
     @Test(arguments: [("failed", "crashes: exit code 3"), ("running", PageHead().description)])
@@ -270,7 +264,8 @@ import Testing
     @Test func `a new file counts as a write, but a cache entry does not`() async throws {
         let scratch = try ScratchDirectory(["files/a/index.php": "", "changes/a/keep": ""])
         let host = context { try await Shell.run($0) }
-        let space = RehearsalSpace(context: host, directory: scratch.path, changes: scratch["changes"])
+        var space = Rehearsal(host)
+        (space.paths.directory, space.paths.changes) = (scratch.path, scratch["changes"])
         let before = try await space.fingerprint()
         try scratch.write(["changes/a/upper/cache/page": "x"])
         #expect(try await space.fingerprint() == before)
@@ -278,38 +273,4 @@ import Testing
         #expect(try await space.fingerprint() != before)
     }
 
-    @Test func `the application logs in to the temporary database, and its writes stay there`() async throws {
-        var host = context { try await Shell.run($0) }
-        host.request.plan.databases = ["my_site"]
-        host.request.owners = ["my_site": "site"]
-        host.request.rehearsal.accounts = [RehearsalPlan.Account(name: "site", writes: ["my_site"])]
-        let schema = """
-            CREATE DATABASE my_site; USE my_site; CREATE USER site IDENTIFIED BY 'made-up' REQUIRE X509;
-            CREATE TABLE note (n INT); INSERT INTO note VALUES (1); CREATE SEQUENCE tickets;
-            CREATE VIEW total AS SELECT SUM(n) FROM note;
-            CREATE TRIGGER doubled BEFORE INSERT ON note FOR EACH ROW SET NEW.n = 2 * NEW.n;
-            """
-        try await LocalMariaDB.with { real in
-            #expect(try await real.run(schema).succeeded)
-            try await LocalMariaDB.with { temporary in
-                let database = RehearsalDatabase(
-                    context: host,
-                    directory: temporary.directory.path,
-                    source: real.socket
-                )
-                try await database.fill()
-                let login = ["--no-defaults", "--user=site", "--password=made-up", "--database=my_site"]
-                let before = try await database.fingerprint()
-                #expect(try await temporary.run("SELECT * FROM total", as: login).lines == ["1"])
-                #expect(try await database.fingerprint() == before)
-                #expect(
-                    try await temporary.run("INSERT INTO note VALUES (2); SELECT * FROM total", as: login).lines == [
-                        "5"
-                    ]
-                )
-                #expect(try await database.fingerprint() != before)
-            }
-            #expect(try await real.run("SELECT * FROM my_site.total").lines == ["1"])
-        }
     }
-}

@@ -55,6 +55,45 @@ import Workspace
         try await BackupRestoring(bench.context(estate, operator: person), what: name, replace: true).run()
     }
 
+    private static func snapshot(after seconds: Double) throws -> VolumePast.Snapshot {
+        let name = AutomaticSnapshots.name(at: night + seconds, secret: "ab")
+        return try #require(VolumePast.Snapshot(automatic: name, of: ["forum_pages", "forum_media"]))
+    }
+
+    private func restore(_ name: String, at seconds: Double?, in estate: FakeEstate) async throws {
+        let moment = seconds.map { BackupRestoring.Moment(text: "then", time: Self.night + $0) }
+        try await BackupRestoring(bench.context(estate), what: name, moment: moment, replace: true).run()
+    }
+
+    @Test func `a time between two backups takes the files from the last snapshot before it, and the rows of that second`()
+        async throws
+    {
+        let snapshots = try [900, 1800, 2700].map(Self.snapshot)
+        let estate = try estate { $0.past = VolumePast(snapshots: snapshots) }
+        try await restore("stack/forum", at: 2000, in: estate)
+        #expect(Array(estate.now.copiedSnapshots.values) == [snapshots[1].name, snapshots[1].name])
+        let replayed: [Date?] = estate.now.jobs.values.map { if case .restore(let restore) = $0.job { restore.until } else { nil } }
+        #expect(replayed == [Self.night + 1800])
+    }
+
+    @Test(arguments: ["stack/forum", "forum_pages"])
+    func `without a time a restore takes the newest backup, because a later snapshot may show the damage`(name: String)
+        async throws
+    {
+        let later = try Self.snapshot(after: 900)
+        let estate = try estate { $0.past = VolumePast(snapshots: [later]) }
+        try await restore(name, at: nil, in: estate)
+        #expect(estate.now.copiedSnapshots.isEmpty)
+        #expect(estate.now.restored.contains("forum_pages"))
+    }
+
+    @Test func `a volume returns from a snapshot although the estate has no repository`() async throws {
+        let snapshot = try Self.snapshot(after: 900)
+        let estate = try estate { ($0.past, $0.backupSettings, $0.backups) = (VolumePast(snapshots: [snapshot]), nil, []) }
+        try await restore("forum_pages", at: 1000, in: estate)
+        #expect(Array(estate.now.copiedSnapshots.values) == [snapshot.name])
+    }
+
     private func undo(_ estate: FakeEstate) async throws {
         try await StackRestoreUndo(bench.context(estate), stack: "forum").run()
     }

@@ -108,6 +108,14 @@ package struct CommandExample: Sendable {
     /// Only the commands and options count here, because the tests choose their own values.
     private static let runByOtherTests = [
         Self(
+            test: "a copy has the stack's files and rows, reaches nothing live, and leaves nothing behind",
+            lines: ["copy NAME --detach --format json", "copy NAME --port 80", "copy NAME --remove", "db shell NAME --copy NAME"]
+        ),
+        Self(
+            test: "Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment",
+            lines: ["copy NAME --image IMAGE --database NAME --detach", "copy NAME --at TIME --yes --detach"]
+        ),
+        Self(
             test: "a build runs only after a change, and a failed or broken one leaves the old page",
             lines: ["deploy shop --yes --rebuild"]
         ),

@@ -50,7 +50,7 @@ package struct CopyGateway: Sendable {
 
     private func respond(to request: Request) async -> Response {
         let host: String = request.head.authority ?? ""
-        guard let name = CopyLinks.liveName(ofHost: host), let site = links.site(at: name, path: request.uri.path) else {
+        guard let name = links.liveName(ofHost: host), let site = links.site(at: name, path: request.uri.path) else {
             return Self.plain(404, "This address is not a part of the copy.")
         }
         let port: Int = host.bytes(after: ":").flatMap { Int($0) } ?? 80
@@ -96,7 +96,7 @@ package struct CopyGateway: Sendable {
             let text: String = field == .setCookie ? CopyLinks.withoutDomain(value) : links.outward(value, port: port)
             headers.append(HTTPField(name: field, value: text))
         }
-        headers.append(HTTPField(name: .contentSecurityPolicy, value: CopyLinks.contentPolicy(port: port)))
+        headers.append(HTTPField(name: .contentSecurityPolicy, value: links.contentPolicy(port: port)))
         let status = HTTPResponse.Status(code: min(999, Int(response.status.code)))
         guard hasBody, ![204, 304].contains(status.code) else { return Response(status: status, headers: headers) }
         // A browser guesses the type of a response that names none.

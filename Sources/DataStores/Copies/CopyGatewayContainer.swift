@@ -59,8 +59,8 @@ package struct CopyGatewayContainer: Sendable {
     }
 
     /// Visits a site's front page as a browser would. Returns nil if the application does not respond.
-    func status(of route: RouteKey) async throws -> Int? {
-        let host: String = CopyLinks.localHost(of: route.name, port: StackCopy.gatewayPort)
+    func status(of route: RouteKey, suffix: String) async throws -> Int? {
+        let host: String = "\(route.name)\(suffix):\(StackCopy.gatewayPort)"
         let options = [
             "-q", "--silent", "--location", "--max-redirs", "10", "--cookie", "", "--noproxy", "*", "--max-time", "60",
             "--connect-to", "::127.0.0.1:\(StackCopy.gatewayPort)", "--proto-redir", "=http", "--output", "/dev/null",

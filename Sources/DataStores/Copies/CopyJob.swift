@@ -127,7 +127,7 @@ private final class CopyLife: Sendable {
             }
             var pages: [CopyStartup.Page] = []
             for site in sites {
-                let status: Int? = try await stage.gateway.status(of: RouteKey(site.route))
+                let status: Int? = try await stage.gateway.status(of: RouteKey(site.route), suffix: copy.suffix)
                 pages.append(CopyStartup.Page(route: site.route, service: site.service, status: status))
             }
             let elapsed: Duration = began.duration(to: .now)

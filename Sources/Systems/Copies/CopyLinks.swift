@@ -10,7 +10,7 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     package static let command = "copy-gateway"
     /// The status with which the gateway says that the application does not respond. No application uses it.
     package static let silentStatus = 599
-    static let suffix = ".localhost"
+    
     /// The spellings of the two slashes before a host name: plain, in JSON, and in a query.
     private static let slashes: [[UInt8]] = ["//", #"\/\/"#, "%2F%2F", "%2f%2f"].map { Array($0.utf8) }
     private static let secureSchemes: [[UInt8]] = ["https:", "wss:", "https%3A", "https%3a"].map { Array($0.utf8) }
@@ -18,21 +18,22 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     package let sites: [StackCopy.Site]
     package let isSecure: Bool
     private let names: [String]
+    private let suffix: String
 
     package init(_ copy: StackCopy) {
         sites = copy.sites
         isSecure = copy.isSecure
+        suffix = copy.suffix
         names = (copy.liveNames + copy.sites.map { RouteKey($0.route).name }).unique
     }
 
-    /// Returns the live name that a browser's `Host` header stands for. Other headers, as a page that has pointed its own
-    /// name at the loopback address would send, give nil.
-    package static func liveName(ofHost header: String) -> String? {
+    /// Returns the live name that a browser's `Host` header stands for. A header without the copy's secret gives nil.
+    package func liveName(ofHost header: String) -> String? {
         let name: String = header.bytes(before: ":").lowercased()
         return name.hasByteSuffix(suffix) ? String(name.dropLast(suffix.count)) : nil
     }
 
-    package static func localHost(of name: String, port: Int) -> String { "\(name)\(suffix):\(port)" }
+    
 
     package func site(at name: String, path: String) -> StackCopy.Site? {
         let key: RouteKey? = RouteKey.receiving(host: name, path: path, among: sites.map { RouteKey($0.route) })
@@ -43,7 +44,7 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     package func inward(_ address: String) -> String {
         guard address.hasBytePrefix("http://") else { return address }
         let rest: String = address.trimmingBytePrefix("http://")
-        guard let name = Self.liveName(ofHost: rest.bytes(before: "/")) else { return address }
+        guard let name = liveName(ofHost: rest.bytes(before: "/")) else { return address }
         return "\(isSecure ? "https" : "http")://\(name)" + (rest.bytes(after: "/").map { "/\($0)" } ?? "")
     }
 
@@ -72,7 +73,7 @@ package struct CopyLinks: Sendable, Equatable, Codable {
             else { continue }
             if let opening { Self.makePlain(&result, before: opening.count) }
             let colon: String = opening?.first == UInt8(ascii: "%") ? "%3A" : ":"
-            result += "\(host)\(Self.suffix)\(colon)\(port)".utf8
+            result += "\(host)\(suffix)\(colon)\(port)".utf8
             position = name.endIndex + Self.lengthOfPort(at: text[name.endIndex...])
         }
         return result
@@ -87,7 +88,7 @@ package struct CopyLinks: Sendable, Equatable, Codable {
 
     /// The policy that keeps a page from sending data anywhere but to the copy. Scripts, styles and pictures may still come
     /// from other sites.
-    package static func contentPolicy(port: Int) -> String {
+    package func contentPolicy(port: Int) -> String {
         let own = "'self' http://*\(suffix):\(port)"
         return "form-action \(own); connect-src \(own) data: blob:; frame-src \(own) data: blob:"
     }

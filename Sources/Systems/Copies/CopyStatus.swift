@@ -25,6 +25,8 @@ package struct CopyStatus: Sendable, Equatable, Codable {
     package var images: [String]
     package var databases: [BackupItem]
     package var routes: [String]
+    /// Follows a route's name in the copy's addresses.
+    package var suffix: String
     package var state = State.starting
     /// The current step of the start.
     package var activity: String?
@@ -49,11 +51,12 @@ package struct CopyStatus: Sendable, Equatable, Codable {
         images = Set(copy.images.values).sorted()
         databases = copy.databases?.items ?? []
         routes = copy.sites.map(\.route)
+        suffix = copy.suffix
     }
 
     /// The addresses at which a browser reaches the copy through a local port.
     package func addresses(port: Int) -> [String] {
-        routes.map { RouteKey($0) }.map { "http://\($0.name)\(CopyLinks.suffix):\(port)\($0.path)/" }
+        routes.map { RouteKey($0) }.map { "http://\($0.name)\(suffix):\(port)\($0.path)/" }
     }
 
     /// Describes the end of an update's rehearsal.

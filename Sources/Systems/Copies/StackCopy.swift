@@ -69,7 +69,10 @@ package struct StackCopy: Sendable, Equatable, Codable {
     package var ends: Date { began + Self.lifetime }
     /// The snapshot that holds the current volumes still.
     package var snapshot: String { "\(AutomaticSnapshots.copyPrefix)\(name)-\(Digest.sha256("\(began) \(nonce)").prefix(16))" }
-    /// Random text, which keeps the snapshot's name from being guessed.
+    /// Follows a route's name in the copy's addresses. Other users of the operator's machine, and the web pages that are
+    /// open there, must not be able to guess it.
+    package var suffix: String { ".\(Digest.sha256("address \(nonce)").prefix(12)).localhost" }
+    /// The random text behind ``snapshot`` and ``suffix``.
     package var nonce = ""
 
     /// Returns the name of a live service's copy. Swarm allows 63 characters.
@@ -94,6 +97,7 @@ package struct CopyPaths: Sendable {
     package var directory: String
     /// The directory for the overlays' changes. Docker's file system is known to support overlays.
     package var changes: String
+    package var states = CopyPaths.states
 
     package init(_ name: String) {
         self.name = name
@@ -101,8 +105,8 @@ package struct CopyPaths: Sendable {
         changes = "/var/lib/docker/trivet-copies/\(name)"
     }
 
-    package var state: String { "\(Self.states)/\(name).json" }
-    package var lock: String { "\(Self.states)/\(name).lock" }
+    package var state: String { "\(states)/\(name).json" }
+    package var lock: String { "\(states)/\(name).lock" }
     package var unit: String { "trivet-copy-\(name).service" }
     package var files: String { "\(directory)/files" }
     package var mariaDB: String { "\(directory)/mariadb" }

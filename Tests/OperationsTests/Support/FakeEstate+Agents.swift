@@ -22,8 +22,9 @@ extension FakeEstate.State {
         if lock == nil || services.values.contains(where: { $0.replicas > 0 }) { wasExchangedUnsafely = true }
     }
 
-    mutating func copySnapshot(to volume: String) -> CommandResult {
-        volumes.insert(volume)
+    mutating func copySnapshot(_ snapshot: String, to volume: String) -> CommandResult {
+        guard volumes.insert(volume).inserted else { return CommandResult(status: Int32(BackupCommands.Status.present)) }
+        copiedSnapshots[volume] = snapshot
         return CommandResult(status: 0)
     }
 

@@ -55,6 +55,9 @@ final class FakeEstate: HostAccess {
         var restored: Set<String> = []
         /// Whether ``databases`` are PostgreSQL's.
         var hasPostgres = false
+        var past = VolumePast()
+        /// The snapshot from which each volume was copied.
+        var copiedSnapshots: [String: String] = [:]
         /// The tokens of MariaDB's loads whose SQL is stored on a host.
         var stagedLoads: Set<String> = []
         /// The record of the last restore of a stack, by host.
@@ -150,8 +153,7 @@ final class FakeEstate: HostAccess {
                         + (state.outdated.contains(host) ? "Outdated kernel\n" : "")
                 )
             case _ where "\(command)".contains("\ninstall'"): state.upgrade(host)
-            case _ where command.arguments.dropFirst(2).first == "trivet-copy" && command.arguments.count == 7:
-                state.copySnapshot(to: command.arguments[5])
+            case "trivet-copy": state.copySnapshot(command.arguments[0], to: command.arguments[1])
             case _ where command == BackupCommands.listSnapshots():
                 CommandResult(
                     status: 0,
@@ -199,6 +201,7 @@ final class FakeEstate: HostAccess {
             case "/v1/stacks/releases": return try text(ReleaseTerms(number: 1))
             case "/v1/stacks/releases/deployed": return ""
             case "/v1/stacks/releases/latest": return "[]"
+            case "/v1/volumes/past": return try text(state.past)
             case "/v1/updates": return try text(state.updates)
             case "/v1/updates/orders":
                 state.updates[0].last?.isUndone = true

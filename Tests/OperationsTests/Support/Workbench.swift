@@ -38,7 +38,7 @@ final class Workbench: Sendable {
         person.hear = estate.say
         var context = OperationContext(workspace: workspace, dialogue: person)
         context.connections = estate
-        context.programs = programs
+        context.programs = SnapshotJobs(estate: estate, others: programs)
         context.time = ExecutionTests.stopwatch()
         return context
     }
