@@ -47,7 +47,8 @@ import Timeouts
                 #expect(classified.contains(path), "\(route) is not classified for limited users")
                 let filled: String = path.replacing("{", with: "").replacing("}", with: "").replacing("**", with: "x")
                 for name in Self.names {
-                    let query = "?names=\(name)&service=\(name)&stacks=forum&reports=jobs,updates,edges,databases,stacks"
+                    let query =
+                        "?names=\(name)&service=\(name)&stacks=forum&reports=jobs,updates,edges,databases,stacks"
                     let method: Wire.Method = route.method == .get ? .get : .post
                     let answer = try await host.ask(method, filled + query + "&query=up&seconds=3600", as: "eve")
                     #expect(LimitedEstate.leaks(in: answer.text) == [], "\(route) with \(name): \(answer.text)")

@@ -140,7 +140,11 @@ enum LimitedEstate {
         }
         details.stacks = services.reduce(into: [:]) { records, service in
             let (databases, history) = ([BackupItem(.database, "taboo")], ReleaseHistory(stack: service.stack))
-            records[service.stack] = StackRecord(databases: databases, mounts: ["\(service.stack)_data"], history: history)
+            records[service.stack] = StackRecord(
+                databases: databases,
+                mounts: ["\(service.stack)_data"],
+                history: history
+            )
         }
         details.jobs = jobs
         details.updates = services.map {

@@ -6,14 +6,21 @@ import Testing
 
 extension TestLab {
     func copies() async throws -> [CopyStatus] {
-        try StatusCoding.decoder().decode([CopyStatus].self, from: Data(try await succeed("copy", "--format", "json").output.utf8))
+        try StatusCoding.decoder().decode(
+            [CopyStatus].self,
+            from: Data(try await succeed("copy", "--format", "json").output.utf8)
+        )
     }
 
     /// Runs `body` with the address of a copy, while `trivet copy` forwards a port to it.
     func visitingCopy(of stack: String, _ body: (String) async throws -> Void) async throws {
         _ = try await during("copy", stack, "--port", "18080") { running in
-            try await eventually("the copy is open", within: .seconds(30)) { running.words.contains(".localhost:18080/") }
-            let address = try #require(running.words.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("http://") })
+            try await eventually("the copy is open", within: .seconds(30)) {
+                running.words.contains(".localhost:18080/")
+            }
+            let address = try #require(
+                running.words.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("http://") }
+            )
             let outcome = await Result.of { try await body(String(address)) }
             try await running.send("INT")
             try outcome.get()
@@ -59,9 +66,14 @@ extension EndToEnd.Copies {
         try await lab.succeed("db", "shell", "blog", input: Self.title).says("Notes from the roof")
         try await lab.succeed("exec", "blog_web", "--", "cat", "\(Self.uploads)/note").says("live")
 
-        let places = try ["10.77.255.1:80", "\(lab.host(host).address):3307", "\(lab.host(host).address):80", "\(lab.internet):53"]
-        let probe = #"foreach (array_slice($argv, 1) as $place) echo @fsockopen($place, -1, $n, $m, 2) ? "open\n" : "closed\n";"#
-        let tried = try await lab.run(["exec", "blog-copy_web", "--", "php", "-r", probe] + places + ["blog.weather.example:443"])
+        let places = try [
+            "10.77.255.1:80", "\(lab.host(host).address):3307", "\(lab.host(host).address):80", "\(lab.internet):53",
+        ]
+        let probe =
+            #"foreach (array_slice($argv, 1) as $place) echo @fsockopen($place, -1, $n, $m, 2) ? "open\n" : "closed\n";"#
+        let tried = try await lab.run(
+            ["exec", "blog-copy_web", "--", "php", "-r", probe] + places + ["blog.weather.example:443"]
+        )
         #expect(tried.lines == Array(repeating: "closed", count: 5))
 
         try await lab.succeed("copy", "blog", "--remove")
@@ -72,7 +84,11 @@ extension EndToEnd.Copies {
     @Test func `a broken image fails only in the copy, and a copy whose job is killed is removed`() async throws {
         let lab = try await Labs.shared.weather()
         let image = "\(TestLab.images)/weather/blog:broken"
-        try await lab.push(image, from: "\(TestLab.images)/weather/blog:1", "ENTRYPOINT echo the migration has failed; exit 3")
+        try await lab.push(
+            image,
+            from: "\(TestLab.images)/weather/blog:1",
+            "ENTRYPOINT echo the migration has failed; exit 3"
+        )
         try await lab.succeed("copy", "almanac", "--detach")
         try await lab.succeed("copy", "blog", "--detach")
         try await lab.trivet("copy", "blog", "--image", image, "--database", "blog", "--yes", "--detach").expect(1)
@@ -84,7 +100,9 @@ extension EndToEnd.Copies {
         #expect(try await lab.copies().isEmpty)
     }
 
-    @Test func `a deleted file and its volume return from an automatic snapshot, which visitors cannot read`() async throws {
+    @Test func `a deleted file and its volume return from an automatic snapshot, which visitors cannot read`()
+        async throws
+    {
         let lab = try await Labs.shared.weather()
         let volume = "/srv/trivet/volumes/blog_uploads"
         try await lab.on("kestrel", "mkdir -p \(volume)/past && echo precious > \(volume)/past/note").expect(0)
@@ -98,11 +116,17 @@ extension EndToEnd.Copies {
         try await lab.on("kestrel", "rm \(volume)/past/note").expect(0)
         let inner = try #require(try await lab.on("kestrel", "ls \(volume)/.snap | grep ^_auto-").lines.first)
         let path = "/wp-content/uploads/.snap/\(inner)/past/note"
-        #expect(try await lab.ask("blog.weather.example", path: path, edge: "kestrel").body == "Snapshots are not served.\n")
+        #expect(
+            try await lab.ask("blog.weather.example", path: path, edge: "kestrel").body == "Snapshots are not served.\n"
+        )
 
         try await lab.succeed("restore", "blog_uploads/past/note", "--at", "0s", "--replace", "--yes").says("snapshot")
         try await lab.succeed("restore", "blog_uploads", "--at", "0s", "--as", "uploads_then", "--yes")
-        #expect(try await lab.on("merlin", "cat \(volume)/past/note \(volume)/../uploads_then/past/note").lines == ["precious", "precious"])
+        #expect(
+            try await lab.on("merlin", "cat \(volume)/past/note \(volume)/../uploads_then/past/note").lines == [
+                "precious", "precious",
+            ]
+        )
         try await lab.succeed("storage").says("1 automatic")
         try await lab.succeed("volume", "remove", "uploads_then", "--yes")
         try await lab.on("kestrel", "rm -r \(volume)/past").expect(0)

@@ -5,7 +5,8 @@ import Systems
 import Testing
 
 extension EndToEnd.WithPostgres {
-    @Test func `Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment`()
+    @Test
+    func `Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -50,16 +51,31 @@ private struct RedmineDrill {
             """
         let database = "    redmine: { password: !secret redmine-db }\n"
         let postgres = "\npostgres:\n  members: 1\n  databases:\n"
-        if try !lab.read("trivet.yaml").contains(postgres) { try lab.edit("trivet.yaml", "\nstacks:\n", "\(postgres)\nstacks:\n") }
+        if try !lab.read("trivet.yaml").contains(postgres) {
+            try lab.edit("trivet.yaml", "\nstacks:\n", "\(postgres)\nstacks:\n")
+        }
         try lab.edit("trivet.yaml", postgres, postgres + database)
         try lab.edit("trivet.yaml", "\nstacks:\n", "\nstacks:\n\(stack)")
         if try !lab.read("trivet.yaml").contains("\nbackup: sftp") { try lab.append("\nbackup: \(vault.place)\n") }
         try await lab.succeed("apply", "--yes", "--skip", "backups")
         try await lab.succeed("backup", "init", "--yes")
-        try await lab.succeed("exec", "redmine_web", "--", "sh", "-c", #"cd /usr/share/redmine && bundle exec rails runner "$0""#, Self.preparation)
+        try await lab.succeed(
+            "exec",
+            "redmine_web",
+            "--",
+            "sh",
+            "-c",
+            #"cd /usr/share/redmine && bundle exec rails runner "$0""#,
+            Self.preparation
+        )
         try await lab.succeed("backup", "run", "redmine", "pg-base")
         try await request("POST", "projects.json", #"{"project": {"name": "Roof", "identifier": "roof"}}"#)
-        let reply = try await request("POST", "uploads.json?filename=leak.txt", "the gutter leaks", type: "octet-stream")
+        let reply = try await request(
+            "POST",
+            "uploads.json?filename=leak.txt",
+            "the gutter leaks",
+            type: "octet-stream"
+        )
         let token = try #require(reply.split(separator: "\"").last { $0.count > 30 })
         let upload = #""uploads": [{"token": "\#(token)", "filename": "leak.txt"}]"#
         try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Leak", \#(upload)}}"#)
@@ -72,7 +88,9 @@ private struct RedmineDrill {
             var written = 0
             while (try? await Task.sleep(for: .seconds(1))) != nil {
                 // A request must not be cancelled, because its issue would then exist without being counted.
-                try await Task { try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#) }.value
+                try await Task {
+                    try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#)
+                }.value
                 written += 1
             }
             return written
@@ -83,12 +101,18 @@ private struct RedmineDrill {
         #expect(waiting.new?.rehearsal?.hasSuffix("and its pages respond") == true, "\(waiting)")
         try await lab.succeed("copy", "redmine", "--image", "\(Self.image):6.0", "--database", "redmine", "--detach")
         try await lab.visitingCopy(of: "redmine") { address in
-            try await Shell.run(Command("\(UnderTest.project)/scripts/helpers/browser", ["redmine", address], timeout: 900)).expect(0)
+            try await Shell.run(
+                Command("\(UnderTest.project)/scripts/helpers/browser", ["redmine", address], timeout: 900)
+            ).expect(0)
         }
         writer.cancel()
         let written: Int = try await writer.value
         #expect(written > 10)
-        #expect(try await rows("SELECT subject, count(*) FROM issues GROUP BY 1 ORDER BY 1") == ["Leak|1", "Live|\(written)"])
+        #expect(
+            try await rows("SELECT subject, count(*) FROM issues GROUP BY 1 ORDER BY 1") == [
+                "Leak|1", "Live|\(written)",
+            ]
+        )
         #expect(try await rows("SELECT count(*) FROM schema_migrations") == migrations)
         #expect(try await rows("SELECT count(*) FROM schema_migrations", "--copy", "redmine") != migrations)
     }
@@ -106,24 +130,41 @@ private struct RedmineDrill {
         #expect(try await lab.on("kestrel", "find /srv/trivet/volumes/redmine_files -type f").lines == [])
         try await lab.succeed("copy", "redmine", "--at", before, "--yes", "--detach")
         #expect(try await rows("SELECT name FROM projects", "--copy", "redmine") == ["Roof"])
-        try await lab.succeed("exec", "redmine-copy_web", "--", "grep", "-r", "gutter", "/var/lib/redmine/default/files")
+        try await lab.succeed(
+            "exec",
+            "redmine-copy_web",
+            "--",
+            "grep",
+            "-r",
+            "gutter",
+            "/var/lib/redmine/default/files"
+        )
         try await lab.succeed("copy", "redmine", "--remove")
-        try await lab.succeed("restore", "stack/redmine", "--at", before, "--replace", "--yes").says("its snapshot from")
+        try await lab.succeed("restore", "stack/redmine", "--at", before, "--replace", "--yes").says(
+            "its snapshot from"
+        )
         try await eventually("the attachment is back", within: .seconds(120), every: .seconds(2)) {
             try await request("GET", "attachments/download/1/leak.txt") == "the gutter leaks"
         }
     }
 
     private func rows(_ query: String, _ options: String...) async throws -> [String] {
-        try await lab.run(["db", "shell", "redmine"] + options, input: "\\pset format unaligned\n\\t\n\(query);").expect(0).lines
+        try await lab.run(["db", "shell", "redmine"] + options, input: "\\pset format unaligned\n\\t\n\(query);")
+            .expect(0).lines
             .filter { !$0.hasPrefix("Output format") && !$0.hasPrefix("Tuples only") }
     }
 
     @discardableResult
-    private func request(_ method: String, _ path: String, _ body: String = "", type: String = "json") async throws -> String {
+    private func request(_ method: String, _ path: String, _ body: String = "", type: String = "json") async throws
+        -> String
+    {
         let headers = "-H 'Host: redmine.example' -H 'Content-Type: application/\(type)' -H 'X-Forwarded-Proto: https'"
         let data = body.isEmpty ? "" : "--data-binary @-"
-        let result = try await lab.on("kestrel", "curl -sSf -u admin:of-the-drill -X \(method) \(headers) \(data) 'http://127.0.0.1/\(path)'", input: body)
+        let result = try await lab.on(
+            "kestrel",
+            "curl -sSf -u admin:of-the-drill -X \(method) \(headers) \(data) 'http://127.0.0.1/\(path)'",
+            input: body
+        )
         guard result.succeeded else { throw Failure(.failed, "\(method) \(path) failed", words: result.errors) }
         return result.output
     }

@@ -130,5 +130,4 @@ import Testing
         let apache = [OldListener(port: 80), OldListener(address: "192.0.2.1", port: 443)]
         #expect(OldListener.all(in: sockets, of: ["apache2"]) == apache)
     }
-
-    }
+}

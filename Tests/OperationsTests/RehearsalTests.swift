@@ -211,8 +211,14 @@ import Testing
         let scratch = try ScratchDirectory()
         let docker = StubServer { _ in .json(#"{"message": "broken"}"#, status: 500) }
         defer { docker.stop() }
-        var run = CopyRun(context { _ in CommandResult(status: 0) }.rehearsedCopy, docker: Docker.Client(socket: docker.path), log: JobLog { _ in })
-        (run.paths.directory, run.paths.changes, run.paths.states) = (scratch["copy"], scratch["changes"], scratch["states"])
+        var run = CopyRun(
+            context { _ in CommandResult(status: 0) }.rehearsedCopy,
+            docker: Docker.Client(socket: docker.path),
+            log: JobLog { _ in }
+        )
+        (run.paths.directory, run.paths.changes, run.paths.states) = (
+            scratch["copy"], scratch["changes"], scratch["states"]
+        )
         await #expect(throws: Docker.Failure.self) { try await run.with { _ in } }
         #expect(try FileSystem.names(in: scratch["copy"]).isEmpty)
         #expect(docker.requests.last?.target.contains("/services") == true)
@@ -272,5 +278,4 @@ import Testing
         try scratch.write(["changes/a/upper/notes": "x"])
         #expect(try await space.fingerprint() != before)
     }
-
-    }
+}

@@ -65,14 +65,17 @@ import Workspace
         try await BackupRestoring(bench.context(estate), what: name, moment: moment, replace: true).run()
     }
 
-    @Test func `a time between two backups takes the files from the last snapshot before it, and the rows of that second`()
+    @Test
+    func `a time between two backups takes the files from the last snapshot before it, and the rows of that second`()
         async throws
     {
         let snapshots = try [900, 1800, 2700].map(Self.snapshot)
         let estate = try estate { $0.past = VolumePast(snapshots: snapshots) }
         try await restore("stack/forum", at: 2000, in: estate)
         #expect(Array(estate.now.copiedSnapshots.values) == [snapshots[1].name, snapshots[1].name])
-        let replayed: [Date?] = estate.now.jobs.values.map { if case .restore(let restore) = $0.job { restore.until } else { nil } }
+        let replayed: [Date?] = estate.now.jobs.values.map {
+            if case .restore(let restore) = $0.job { restore.until } else { nil }
+        }
         #expect(replayed == [Self.night + 1800])
     }
 
@@ -89,7 +92,9 @@ import Workspace
 
     @Test func `a volume returns from a snapshot although the estate has no repository`() async throws {
         let snapshot = try Self.snapshot(after: 900)
-        let estate = try estate { ($0.past, $0.backupSettings, $0.backups) = (VolumePast(snapshots: [snapshot]), nil, []) }
+        let estate = try estate {
+            ($0.past, $0.backupSettings, $0.backups) = (VolumePast(snapshots: [snapshot]), nil, [])
+        }
         try await restore("forum_pages", at: 1000, in: estate)
         #expect(Array(estate.now.copiedSnapshots.values) == [snapshot.name])
     }

@@ -16,19 +16,30 @@ import Workspace
               staging: { compose: staging.yaml, env: { PASSWORD: !secret \(second) } }
 
             """
-        let compose = { (image: String) in #"services: { web: { image: "\#(image)", environment: { P: "${PASSWORD}" } } }"# }
-        let bench = try await Workbench(estate, files: ["forum.yaml": compose("redmine:5"), "staging.yaml": compose(image)])
+        let compose = { (image: String) in
+            #"services: { web: { image: "\#(image)", environment: { P: "${PASSWORD}" } } }"#
+        }
+        let bench = try await Workbench(
+            estate,
+            files: ["forum.yaml": compose("redmine:5"), "staging.yaml": compose(image)]
+        )
         for name in ["forum", "helper"] { try await bench.workspace.store.set(name, Secret("a-password-of-\(name)")) }
         return TwinStacks.refusals(ofNew: new, in: try await bench.workspace.intent())
     }
 
     @Test func `a new stack with another's program and password is refused, and pointed to a copy`() async throws {
         let found = try await refusals(second: "forum", image: "redmine:6")
-        #expect(found.map(\.what) == ["the new stack staging runs the same program as forum, and would write to its live database forum"])
+        #expect(
+            found.map(\.what) == [
+                "the new stack staging runs the same program as forum, and would write to its live database forum"
+            ]
+        )
         #expect(found.first?.next?.contains("trivet copy forum") == true)
     }
 
-    @Test func `a database may be shared by another program, by a user of its own, and by stacks that already run`() async throws {
+    @Test func `a database may be shared by another program, by a user of its own, and by stacks that already run`()
+        async throws
+    {
         #expect(try await refusals(second: "forum", image: "reports:1").isEmpty)
         #expect(try await refusals(second: "helper", image: "redmine:6").isEmpty)
         #expect(try await refusals(second: "forum", image: "redmine:6", new: []).isEmpty)

@@ -35,7 +35,11 @@ import Testing
     @Test func `from 70 % on the oldest snapshot goes first, but the last hour and a copy's snapshot stay`() {
         var names = Self.week.names
         let (oldest, second) = (names[0], names[1])
-        #expect(AutomaticSnapshots.work(existing: names, used: [oldest], usage: 0.72, now: Self.week.now).yielding == [second])
+        #expect(
+            AutomaticSnapshots.work(existing: names, used: [oldest], usage: 0.72, now: Self.week.now).yielding == [
+                second
+            ]
+        )
         for _ in 0..<60 {
             let work = AutomaticSnapshots.work(existing: names, used: [oldest], usage: 0.72, now: Self.week.now)
             names.removeAll(where: (work.yielding + work.expired).contains)
@@ -50,13 +54,23 @@ import Testing
     }
 
     @Test(arguments: [-400.0, 400]) func `a clock that is wrong by a year removes no more than usual`(days: Double) {
-        let work = AutomaticSnapshots.work(existing: Self.week.names, used: [], usage: 0.1, now: Self.week.now + days * 86_400)
+        let work = AutomaticSnapshots.work(
+            existing: Self.week.names,
+            used: [],
+            usage: 0.1,
+            now: Self.week.now + days * 86_400
+        )
         #expect(work.isDue)
         #expect(work.expired.count <= 1)
     }
 
     @Test func `the snapshot of a copy goes once no copy claims it`() {
-        let work = AutomaticSnapshots.work(existing: ["copy-a", "copy-b"], used: ["copy-b"], usage: 0.1, now: Self.start)
+        let work = AutomaticSnapshots.work(
+            existing: ["copy-a", "copy-b"],
+            used: ["copy-b"],
+            usage: 0.1,
+            now: Self.start
+        )
         #expect(work.expired == ["copy-a"])
     }
 

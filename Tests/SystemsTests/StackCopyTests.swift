@@ -7,7 +7,9 @@ import Testing
 
 @testable import Systems
 
-private func decoded<Value: Decodable>(_ text: String) throws -> Value { try JSONDecoder().decode(Value.self, from: Data(text.utf8)) }
+private func decoded<Value: Decodable>(_ text: String) throws -> Value {
+    try JSONDecoder().decode(Value.self, from: Data(text.utf8))
+}
 
 private func shopCopy() -> StackCopy {
     var copy = StackCopy(of: "shop", for: .copy, on: "a", at: Date(timeIntervalSince1970: 1000))
@@ -40,20 +42,28 @@ private func shopCopy() -> StackCopy {
         #expect(container["CapabilityAdd"] == ["CAP_CHOWN"])
         #expect(spec["TaskTemplate"]["Networks"] == [["Target": "trivet-shop-copy", "Aliases": ["web", "shop_web"]]])
         let absent = [spec["Labels"][Labels.routes], spec["Labels"][Labels.stack], container["Labels"][Labels.stack]]
-        #expect((absent + [spec["EndpointSpec"]["Ports"], spec["TaskTemplate"]["LogDriver"]]).allSatisfy { $0 == .null })
+        #expect(
+            (absent + [spec["EndpointSpec"]["Ports"], spec["TaskTemplate"]["LogDriver"]]).allSatisfy { $0 == .null }
+        )
     }
 
     @Test func `each copy's network is internal, contains the databases' address, and assigns other addresses`() {
         var networks: [JSONValue] = []
         while let next = CopyServices(shopCopy(), node: "n").network(beside: networks) { networks.append(next) }
         let ranges: [String] = networks.compactMap { $0["IPAM"]["Config"].items.first?["IPRange"].text }
-        #expect(networks.allSatisfy { $0["Internal"] == true && $0["IPAM"]["Config"].items.first?["Subnet"] == "10.77.252.0/22" })
+        #expect(
+            networks.allSatisfy {
+                $0["Internal"] == true && $0["IPAM"]["Config"].items.first?["Subnet"] == "10.77.252.0/22"
+            }
+        )
         #expect(Set(ranges).count == 15)
         #expect(!ranges.contains("10.77.255.0/26"))
     }
 
     @Test func `a copy is abandoned after its day or without its host, and a live service never is`() throws {
-        let labels = try CopyServices(shopCopy(), node: "n").gateway(running: "/t")["Labels"].members.compactMapValues(\.text)
+        let labels = try CopyServices(shopCopy(), node: "n").gateway(running: "/t")["Labels"].members.compactMapValues(
+            \.text
+        )
         #expect(!CopyServices.isAbandoned(labels: labels, now: 87_000, readyHosts: ["a"]))
         #expect(CopyServices.isAbandoned(labels: labels, now: 87_401, readyHosts: ["a"]))
         #expect(CopyServices.isAbandoned(labels: labels, now: 2000, readyHosts: ["b"]))
@@ -79,7 +89,9 @@ private func shopCopy() -> StackCopy {
         #expect(links.outward(rewritten, port: 81) == rewritten)
     }
 
-    @Test(arguments: ["https://shop.example.org/", "ann@shop.example", "https://myshop.example", "'shop.example is", "//", "ü\""])
+    @Test(arguments: [
+        "https://shop.example.org/", "ann@shop.example", "https://myshop.example", "'shop.example is", "//", "ü\"",
+    ])
     func `other names and text stay as they are`(page: String) { #expect(links.outward(page, port: 81) == page) }
 
     @Test func `only an address with the copy's secret stands for a site`() {
@@ -98,12 +110,19 @@ private func shopCopy() -> StackCopy {
         return ["shop_web": try decoded("[\(all.joined(separator: ","))]")]
     }
 
-    private static func page(_ status: Int?) -> [CopyStartup.Page] { [.init(route: "shop.example", service: "shop_web", status: status)] }
+    private static func page(_ status: Int?) -> [CopyStartup.Page] {
+        [.init(route: "shop.example", service: "shop_web", status: status)]
+    }
 
     @Test func `a silent application gets time for its migration, and works once its page responds`() throws {
         var startup = CopyStartup(hasDependencies: false)
-        #expect(startup.judge(tasks: try Self.tasks("running"), pages: Self.page(nil), elapsed: .seconds(900)) == .waiting("shop.example does not respond"))
-        #expect(startup.judge(tasks: try Self.tasks("running"), pages: Self.page(200), elapsed: .seconds(901)) == .works)
+        #expect(
+            startup.judge(tasks: try Self.tasks("running"), pages: Self.page(nil), elapsed: .seconds(900))
+                == .waiting("shop.example does not respond")
+        )
+        #expect(
+            startup.judge(tasks: try Self.tasks("running"), pages: Self.page(200), elapsed: .seconds(901)) == .works
+        )
     }
 
     @Test func `a lasting server error fails the start`() throws {
@@ -116,9 +135,15 @@ private func shopCopy() -> StackCopy {
     }
 
     @Test(arguments: [(false, true), (true, false)])
-    func `three early crashes count only if no other service can be their cause`(hasDependencies: Bool, fails: Bool) throws {
+    func `three early crashes count only if no other service can be their cause`(hasDependencies: Bool, fails: Bool)
+        throws
+    {
         var startup = CopyStartup(hasDependencies: hasDependencies)
-        let verdict = startup.judge(tasks: try Self.tasks("failed", "failed", "failed"), pages: [], elapsed: .seconds(9))
+        let verdict = startup.judge(
+            tasks: try Self.tasks("failed", "failed", "failed"),
+            pages: [],
+            elapsed: .seconds(9)
+        )
         #expect((verdict == .failed("shop_web does not start: exit code 3", service: "shop_web")) == fails)
     }
 }
@@ -139,7 +164,15 @@ private func shopCopy() -> StackCopy {
             try Self.service("web", "redmine:5", mounts: volume), try Self.service("queue", "redmine:5"),
             try Self.service("cache", "redis:7"),
         ]
-        var container = ContainerStatus(host: "a", stack: "shop", service: "web", id: "1", name: "w", image: "", state: .running)
+        var container = ContainerStatus(
+            host: "a",
+            stack: "shop",
+            service: "web",
+            id: "1",
+            name: "w",
+            image: "",
+            state: .running
+        )
         container.memory = 800 << 20
         let hosts = zip(["a", "b"], free).map { name, megabytes in
             var host = HostStatus(name: name, address: "", answered: true, swarm: .init(role: .manager))

@@ -9,9 +9,14 @@ import Testing
     private static let midnight = Date(timeIntervalSince1970: 1_799_971_200)
 
     private static func unit(_ stack: String, _ policy: UpdatePolicy) throws -> UpdateUnit {
-        let json = #"{"ID": "1", "Spec": {"Name": "\#(stack)_web", "TaskTemplate": {"ContainerSpec": {"Image": "app:5@sha256:aa"}}}}"#
+        let json =
+            #"{"ID": "1", "Spec": {"Name": "\#(stack)_web", "TaskTemplate": {"ContainerSpec": {"Image": "app:5@sha256:aa"}}}}"#
         let service = try JSONDecoder().decode(Docker.Service.self, from: Data(json.utf8))
-        return UpdateUnit(settings: StackUpdates(stack: stack, policy: policy, units: [["web"]]), services: [service], lead: service)
+        return UpdateUnit(
+            settings: StackUpdates(stack: stack, policy: policy, units: [["web"]]),
+            services: [service],
+            lead: service
+        )
     }
 
     private let units: [UpdateUnit]

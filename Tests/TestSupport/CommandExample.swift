@@ -109,10 +109,14 @@ package struct CommandExample: Sendable {
     private static let runByOtherTests = [
         Self(
             test: "a copy has the stack's files and rows, reaches nothing live, and leaves nothing behind",
-            lines: ["copy NAME --detach --format json", "copy NAME --port 80", "copy NAME --remove", "db shell NAME --copy NAME"]
+            lines: [
+                "copy NAME --detach --format json", "copy NAME --port 80", "copy NAME --remove",
+                "db shell NAME --copy NAME",
+            ]
         ),
         Self(
-            test: "Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment",
+            test:
+                "Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment",
             lines: ["copy NAME --image IMAGE --database NAME --detach", "copy NAME --at TIME --yes --detach"]
         ),
         Self(

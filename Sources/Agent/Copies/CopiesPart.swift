@@ -99,7 +99,9 @@ struct CopiesPart: AgentPart, StatusContributor, CancellableService {
         for (name, network) in try await docker.swarmNetworks() {
             let labels: [String: String] = network["Labels"].members.compactMapValues(\.text)
             // Docker refuses until the network's tasks are gone, and a later pass tries again.
-            if CopyServices.isAbandoned(labels: labels, now: now, readyHosts: ready) { try? await docker.remove(network: name) }
+            if CopyServices.isAbandoned(labels: labels, now: now, readyHosts: ready) {
+                try? await docker.remove(network: name)
+            }
         }
     }
 }

@@ -46,7 +46,9 @@ package struct CopyGateway: Sendable {
         return HTTPClient(configuration: configuration)
     }
 
-    var responder: CallbackResponder<BasicRequestContext> { CallbackResponder { request, _ in await respond(to: request) } }
+    var responder: CallbackResponder<BasicRequestContext> {
+        CallbackResponder { request, _ in await respond(to: request) }
+    }
 
     private func respond(to request: Request) async -> Response {
         let host: String = request.head.authority ?? ""
@@ -102,7 +104,8 @@ package struct CopyGateway: Sendable {
         // A browser guesses the type of a response that names none.
         let type: String = headers[.contentType]?.lowercased() ?? "html"
         let isFile: Bool = headers[.contentDisposition]?.lowercased().hasBytePrefix("attachment") == true
-        guard !isFile, status.code != 206, !type.containsBytes("vnd.openxml"), Self.textTypes.contains(where: type.containsBytes)
+        guard !isFile, status.code != 206, !type.containsBytes("vnd.openxml"),
+            Self.textTypes.contains(where: type.containsBytes)
         else { return Response(status: status, headers: headers, body: ResponseBody(asyncSequence: response.body)) }
         let page = Array(buffer: try await response.body.collect(upTo: Self.largestPage))
         let body = ResponseBody(byteBuffer: ByteBuffer(bytes: links.outward(page, port: port)))

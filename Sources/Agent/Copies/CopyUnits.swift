@@ -43,7 +43,12 @@ struct CopyUnits: Sendable {
         try Self.check(copy.name)
         for restore in copy.past { if let fault = BackupJob.restore(restore).fault { throw Failure(.invalid, fault) } }
         guard !hasJob(copy.name) else {
-            throw Failure(.locked, "\(copy.name) already exists", host: copy.host, next: "trivet copy \(copy.stack) --remove")
+            throw Failure(
+                .locked,
+                "\(copy.name) already exists",
+                host: copy.host,
+                next: "trivet copy \(copy.stack) --remove"
+            )
         }
         try CopyStatus(copy).store()
         try await run(.run(copy), in: CopyPaths(copy.name).unit, options: [])
@@ -85,7 +90,10 @@ struct CopyUnits: Sendable {
             "--setenv=LC_ALL=C.UTF-8", "--setenv=\(TimeoutFactor.variable)=\(TimeoutFactor.current)",
         ]
         let words: [String] = own + properties.map { "--property=\($0)" } + options + ["--", command.executable]
-        try await Shell.check(Command("systemd-run", words + command.arguments, timeout: 900), what: "the job \(unit) failed")
+        try await Shell.check(
+            Command("systemd-run", words + command.arguments, timeout: 900),
+            what: "the job \(unit) failed"
+        )
     }
 
     private static func check(_ name: String) throws {

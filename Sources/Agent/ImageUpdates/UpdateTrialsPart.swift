@@ -26,7 +26,9 @@ struct UpdateTrialsPart: AgentPart, CancellableService {
     }
 
     func work() async {
-        await context.leader.run("rehearsing an update") { try await SharedTimer.wait(.seconds(20)) } leading: {
+        await context.leader.run("rehearsing an update") {
+            try await SharedTimer.wait(.seconds(20))
+        } leading: {
             guard let memory = await starter.store.known, !memory.offers.isEmpty else { return }
             let now = TaskClock.date
             let choice = UpdateChoice(memory: memory, now: now, zone: LocalZone.offset(at: now))
@@ -54,7 +56,9 @@ struct UpdateTrialsPart: AgentPart, CancellableService {
         try await starter.store.change { if $0.offers[name]?.image == image { $0.offers[name]?.trial = trial } }
         do {
             _ = try planned.get()
-            guard let peer = context.peers.all.first(where: { $0.name == host }) else { return _ = try await start(name) }
+            guard let peer = context.peers.all.first(where: { $0.name == host }) else {
+                return _ = try await start(name)
+            }
             let reply = try await context.peers.ask(peer, CopiesAPI.trial, [name], within: .seconds(60)).get()
             if let failure = reply.failure { throw failure }
         } catch {
@@ -67,7 +71,8 @@ struct UpdateTrialsPart: AgentPart, CancellableService {
     /// Starts the trial that the Swarm's record assigns to this host.
     private func start(_ name: String) async throws -> StackCopy {
         let memory = try await starter.store.read()
-        guard let unit = try await starter.store.units().first(where: { $0.name == name }), let offer = memory.offer(for: unit),
+        guard let unit = try await starter.store.units().first(where: { $0.name == name }),
+            let offer = memory.offer(for: unit),
             offer.trial?.host == context.settings.host, offer.trial?.result == nil
         else { throw Planning.Failure(.refused, "no update of \(name) waits for its rehearsal on this host") }
         var request = Self.request(for: UpdateCandidate(unit: unit, offer: offer))

@@ -32,7 +32,10 @@ struct PastKeeper: Sendable {
         }
         if work.isDue {
             let secret: String = Digest.hex((0..<8).map { _ in UInt8.random(in: 0...255) })
-            try await files.makeSnapshot(AutomaticSnapshots.name(at: TaskClock.date, secret: secret), of: VolumeScripts.allVolumes)
+            try await files.makeSnapshot(
+                AutomaticSnapshots.name(at: TaskClock.date, secret: secret),
+                of: VolumeScripts.allVolumes
+            )
         }
         _ = try claims.get()
     }

@@ -28,15 +28,26 @@ struct CopyCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The stack.", completion: .estate(.stacks)) var stack: String?
-    @Option(help: ArgumentHelp("Use this image instead of the stack's, or SERVICE=IMAGE. It can be repeated.", valueName: "image"))
-    var image: [String] = []
-    @Option(help: ArgumentHelp("Start from the data of this time, as in `trivet restore`.", valueName: "time")) var at: String?
     @Option(
-        help: ArgumentHelp("Copy this database too, if the stack has its password only in its own files.", valueName: "name"),
+        help: ArgumentHelp(
+            "Use this image instead of the stack's, or SERVICE=IMAGE. It can be repeated.",
+            valueName: "image"
+        )
+    )
+    var image: [String] = []
+    @Option(help: ArgumentHelp("Start from the data of this time, as in `trivet restore`.", valueName: "time")) var at:
+        String?
+    @Option(
+        help: ArgumentHelp(
+            "Copy this database too, if the stack has its password only in its own files.",
+            valueName: "name"
+        ),
         completion: .estate(.databases)
     )
     var database: [String] = []
-    @Option(help: ArgumentHelp("Listen on this local port instead of the first free one from 8080.", valueName: "number"))
+    @Option(
+        help: ArgumentHelp("Listen on this local port instead of the first free one from 8080.", valueName: "number")
+    )
     var port: Int?
     @Flag(help: "Return once the copy has started, without opening it.") var detach = false
     @Flag(help: "Remove the copy, with all its changes.") var remove = false
@@ -83,7 +94,9 @@ extension CopyStatus: Listable {
 
     var cells: [String] {
         let age: String = Age.text(max(0, Int(Date().timeIntervalSince(began))))
-        return [name, host, state.rawValue, age, LocalTime.text(moment), shownImages.isEmpty ? "the stack's" : shownImages]
+        return [
+            name, host, state.rawValue, age, LocalTime.text(moment), shownImages.isEmpty ? "the stack's" : shownImages,
+        ]
     }
 
     private var shownImages: String { images.map { $0.bytes(before: "@") }.joined(separator: ", ") }
@@ -91,7 +104,8 @@ extension CopyStatus: Listable {
     fileprivate var summary: String {
         let image: String = images.isEmpty ? "" : " \(shownImages)"
         let pages: String = routes.isEmpty ? "" : ", and its pages respond"
-        return "\(name) runs\(image) on \(host) with the data of \(LocalTime.text(moment))\(pages). It ends at \(LocalTime.text(ends))."
+        return
+            "\(name) runs\(image) on \(host) with the data of \(LocalTime.text(moment))\(pages). It ends at \(LocalTime.text(ends))."
     }
 
     fileprivate var failure: Failure? {

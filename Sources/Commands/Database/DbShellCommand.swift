@@ -31,18 +31,25 @@ struct DbShellCommand: AsyncParsableCommand {
     @Flag(help: "Connect directly to a database member as its superuser.") var root = false
     @Option(help: ArgumentHelp("Run the client on this host.", valueName: "name"), completion: .estate(.hosts))
     var host: String?
-    @Option(help: ArgumentHelp("Open the database in the copy of this stack.", valueName: "stack"), completion: .estate(.stacks))
+    @Option(
+        help: ArgumentHelp("Open the database in the copy of this stack.", valueName: "stack"),
+        completion: .estate(.stacks)
+    )
     var copy: String?
     @OptionGroup var postgres: PostgresOption
 
     func validate() throws {
-        if copy != nil, user != nil || host != nil { throw ValidationError("--copy cannot be combined with --user or --host") }
+        if copy != nil, user != nil || host != nil {
+            throw ValidationError("--copy cannot be combined with --user or --host")
+        }
     }
 
     func run() async throws {
         if let copy {
             let client = CopyClient(try estate.context())
-            try ProcessReplacement.become(await client.shell(of: copy, in: database, asRoot: root, terminal: Terminal.isInteractive))
+            try ProcessReplacement.become(
+                await client.shell(of: copy, in: database, asRoot: root, terminal: Terminal.isInteractive)
+            )
         }
         if let access = try await PostgresAccess.meant(
             estate.context(),

@@ -72,7 +72,10 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
         let own: [Row] = (reply.snapshots ?? []).map { Row(name: $0, path: "\(reply.path ?? "")/\($0)") }
         let automatic = try await client.past().snapshots.filter { $0.isAutomatic && $0.volumes.contains(name) }
         let rows: [Row] =
-            own + automatic.map { Row(name: $0.name, path: "\(VolumeConfig.root)/\(VolumePast.path(of: name, in: $0.name))") }
+            own
+            + automatic.map {
+                Row(name: $0.name, path: "\(VolumeConfig.root)/\(VolumePast.path(of: name, in: $0.name))")
+            }
         try Listing.print(rows, as: format)
     }
 }

@@ -51,7 +51,9 @@ struct CopyFiles: Sendable {
         let restore: BackupRestore? = past(of: name ?? source)
         if let restore, restore.snapshot.cephSnapshot == nil {
             context.log.progress("restoring \(restore.item)")
-            try await context.stage(restore, in: "\(paths.directory)/staging") { try await Renames.move($0, toFreeName: place) }
+            try await context.stage(restore, in: "\(paths.directory)/staging") {
+                try await Renames.move($0, toFreeName: place)
+            }
             return true
         }
         if let name, let snapshot = restore?.snapshot.cephSnapshot ?? (usesSnapshot ? copy.snapshot : nil) {
@@ -87,7 +89,9 @@ struct CopyFiles: Sendable {
         let source: String = mount.source ?? ""
         guard mount.kind == "bind" else {
             let format = "{{if and (eq .Driver \"local\") (not .Options)}}{{.Mountpoint}}{{end}}"
-            let found = try await Shell.run(Command(context.places.docker, ["volume", "inspect", "-f", format, "--", source]))
+            let found = try await Shell.run(
+                Command(context.places.docker, ["volume", "inspect", "-f", format, "--", source])
+            )
             return found.succeeded ? found.lines.first.flatMap { $0.isEmpty ? nil : $0 } : nil
         }
         let real: String = try await Shell.check(Command("realpath", ["-mz", "--", source])).output.bytes(before: "\0")

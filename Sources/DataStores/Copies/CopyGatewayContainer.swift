@@ -66,7 +66,11 @@ package struct CopyGatewayContainer: Sendable {
             "--connect-to", "::127.0.0.1:\(StackCopy.gatewayPort)", "--proto-redir", "=http", "--output", "/dev/null",
             "--globoff", "--write-out", "%{http_code}", "http://\(host)\(route.path)/",
         ]
-        let curl = Command("setpriv", ["--reuid=65534", "--regid=65534", "--clear-groups", "curl"] + options, timeout: 90)
+        let curl = Command(
+            "setpriv",
+            ["--reuid=65534", "--regid=65534", "--clear-groups", "curl"] + options,
+            timeout: 90
+        )
         let status = Int(try await Shell.run(inside(curl)).output) ?? 0
         return [0, CopyLinks.silentStatus].contains(status) ? nil : status
     }

@@ -100,7 +100,9 @@ private final class CopyLife: Sendable {
             verdict = try await watch([job], sites: [], stage)
         }
         for model in changed where !model.isJob { try await stage.start(model) }
-        let sites = copy.sites.filter { site in !RouteKey(site.route).isWildcard && stage.models.contains { $0.spec.name == site.service } }
+        let sites = copy.sites.filter { site in
+            !RouteKey(site.route).isWildcard && stage.models.contains { $0.spec.name == site.service }
+        }
         let needed = Set(sites.map(\.service) + changed.map(\.spec.name))
         let counted = stage.models.filter { !$0.isJob && (needed.isEmpty || needed.contains($0.spec.name)) }
         if verdict == .works { verdict = try await watch(counted, sites: sites, stage) }

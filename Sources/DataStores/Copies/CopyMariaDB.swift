@@ -122,7 +122,13 @@ enum CopyCertificate {
     static func write(_ files: [String], to path: String, ownedLike directory: String) throws -> Bool {
         let parts: [[UInt8]] = files.compactMap { HostFile.read($0) }
         guard parts.count == files.count, let owner = FileStatus(directory) else { return false }
-        try HostFile.write(path, Array(parts.joined(separator: [10])), mode: "0600", owner: owner.owner, group: owner.group)
+        try HostFile.write(
+            path,
+            Array(parts.joined(separator: [10])),
+            mode: "0600",
+            owner: owner.owner,
+            group: owner.group
+        )
         return true
     }
 }

@@ -28,7 +28,12 @@ struct CopyPostgres: Sendable {
         try context.requireRoom(forCopy: try await size(of: names) * 2 + (100 << 20), in: paths.directory)
         let installation = paths.postgres
         try HostFile.makeDirectory(installation.sockets, mode: 0o700)
-        try HostFile.setOwnership(installation.sockets, mode: "0700", owner: installation.user, group: installation.group)
+        try HostFile.setOwnership(
+            installation.sockets,
+            mode: "0700",
+            owner: installation.user,
+            group: installation.group
+        )
         try await temporary.createEmpty()
     }
 
@@ -49,7 +54,9 @@ struct CopyPostgres: Sendable {
         if try CopyCertificate.write(PostgresRouterSystem.identity, to: file, ownedLike: paths.postgres.sockets) {
             settings.merge(["ssl": "on", "ssl_cert_file": file, "ssl_key_file": file]) { $1 }
         }
-        do { try await temporary.serve(with: settings, through: gateway.inside, body) } catch let error as TemporaryPostgres.DidNotStart {
+        do { try await temporary.serve(with: settings, through: gateway.inside, body) } catch let error
+            as TemporaryPostgres.DidNotStart
+        {
             throw JobFailure("the temporary PostgreSQL did not start: \(error.log)")
         }
     }
@@ -68,7 +75,8 @@ struct CopyPostgres: Sendable {
                 throw JobFailure("the hosts do not know the database \(name) yet; run `trivet apply`")
             }
             var progress = ByteProgress(context.log, verb: "of \(name) copied", total: try await size(of: [name]))
-            try await PostgresLoader(client: server, setup: setup, host: member.host, log: context.log).create(name) { sink in
+            try await PostgresLoader(client: server, setup: setup, host: member.host, log: context.log).create(name) {
+                sink in
                 let dump = PostgresStore.dump(of: name, by: member.primary.login)
                 let status = try await Shell.read(from: dump, onError: context.log.say) { bytes in
                     try await sink(bytes)
@@ -83,9 +91,13 @@ struct CopyPostgres: Sendable {
     private func createUsers(on server: PostgresClient) async throws {
         let roles = try await member.primary.contents().roles.filter { member.cluster.users.contains($0.name) }
         let groups: [String] = roles.flatMap(\.groups).filter { !$0.hasBytePrefix("pg_") }
-        try await server.query((roles.map(\.name) + groups).unique.map { "CREATE ROLE \(Quote.postgresName($0));" }.joined())
+        try await server.query(
+            (roles.map(\.name) + groups).unique.map { "CREATE ROLE \(Quote.postgresName($0));" }.joined()
+        )
         for role in roles { try await server.perform(.role(role, present: PostgresContents.Role(name: role.name))) }
-        let users: [String] = names.compactMap { member.cluster.databases[$0] }.flatMap { [$0.owner] + $0.writers + $0.readers }
+        let users: [String] = names.compactMap { member.cluster.databases[$0] }.flatMap {
+            [$0.owner] + $0.writers + $0.readers
+        }
         let list: String = (users + [""]).map(Quote.postgresString).joined(separator: ", ")
         let statements = try await member.primary.query(
             "SELECT format('ALTER ROLE %I PASSWORD %L;', rolname, rolpassword) FROM pg_authid WHERE rolname IN (\(list));"

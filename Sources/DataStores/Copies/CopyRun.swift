@@ -37,7 +37,10 @@ package struct CopyRun: Sendable {
         places.root = paths.directory
         // A copy reads backups only through the `past` of its request, and never writes one.
         let storage: VolumeConfig? = HostFile.text(VolumeConfig.path).flatMap(VolumeConfig.init(text:))
-        context = JobContext(request: BackupJobRequest(.tidy, host: copy.host, volumes: storage, places: places), log: log)
+        context = JobContext(
+            request: BackupJobRequest(.tidy, host: copy.host, volumes: storage, places: places),
+            log: log
+        )
         self.copy = copy
         self.docker = docker
     }
@@ -59,10 +62,16 @@ package struct CopyRun: Sendable {
 
     private func build(_ body: (Stage) async throws -> Void) async throws {
         let services = CopyServices(copy, node: try await docker.info().swarm?.nodeID ?? "")
-        let models = try await docker.services(filters: ["label": ["\(Labels.stack)=\(copy.stack)"]]).filter(services.includes)
+        let models = try await docker.services(filters: ["label": ["\(Labels.stack)=\(copy.stack)"]]).filter(
+            services.includes
+        )
         let kinds: [BackupItem.Kind] = copy.databases?.items.map(\.kind) ?? []
-        let mariaDB = kinds.contains(.database) ? copy.databases.map { CopyMariaDB(databases: $0, paths: paths, context: context) } : nil
-        let postgres = kinds.contains(.postgres) ? try copy.databases.map { try CopyPostgres(databases: $0, paths: paths, context: context) } : nil
+        let mariaDB =
+            kinds.contains(.database)
+            ? copy.databases.map { CopyMariaDB(databases: $0, paths: paths, context: context) } : nil
+        let postgres =
+            kinds.contains(.postgres)
+            ? try copy.databases.map { try CopyPostgres(databases: $0, paths: paths, context: context) } : nil
         let files = CopyFiles(copy: copy, paths: paths, context: context)
         context.log.progress("creating its network")
         async let starting = CopyGatewayContainer.start(services, at: paths, docker: docker)
@@ -76,7 +85,14 @@ package struct CopyRun: Sendable {
             try await mariaDB?.fill(from: copy.past)
             if let server { try await postgres?.fill(server, from: copy.past) }
             try await body(
-                Stage(gateway: gateway, models: models, mariaDB: mariaDB, services: services, places: try await places, docker: docker)
+                Stage(
+                    gateway: gateway,
+                    models: models,
+                    mariaDB: mariaDB,
+                    services: services,
+                    places: try await places,
+                    docker: docker
+                )
             )
         }
         func withPostgres() async throws {

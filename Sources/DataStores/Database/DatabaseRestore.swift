@@ -60,10 +60,13 @@ struct DatabaseRestore {
         let target = "schema_name = \(Quote.sqlString(restore.into))"
         let isLeftover = "schema_comment = \(Quote.sqlString(DatabaseNames.unfinished))"
         let tables = "information_schema.tables JOIN information_schema.schemata ON schema_name = table_schema"
-        guard try await destination.number("SELECT COUNT(*) FROM \(tables) WHERE \(target) AND NOT \(isLeftover)") == 0 else {
+        guard try await destination.number("SELECT COUNT(*) FROM \(tables) WHERE \(target) AND NOT \(isLeftover)") == 0
+        else {
             throw JobFailure(BackupCommands.Status.present)
         }
-        if try await destination.number("SELECT COUNT(*) FROM information_schema.schemata WHERE \(target) AND \(isLeftover)")
+        if try await destination.number(
+            "SELECT COUNT(*) FROM information_schema.schemata WHERE \(target) AND \(isLeftover)"
+        )
             > 0
         {
             try await destination.query("DROP DATABASE \(Quote.sqlName(restore.into))")

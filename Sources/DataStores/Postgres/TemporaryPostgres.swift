@@ -90,7 +90,9 @@ struct TemporaryPostgres: Sendable {
         let (config, rules) = ("\(directory)/empty.conf", "\(directory)/hba.conf")
         let access = "local all all trust\nhost all all all scram-sha-256\n"
         for (file, text) in [(config, ""), (rules, access)] {
-            try await context.log.follow(installation.command(["dd", "status=none", "of=\(file)"])) { try await $0.write(text) }
+            try await context.log.follow(installation.command(["dd", "status=none", "of=\(file)"])) {
+                try await $0.write(text)
+            }
         }
         let own = [
             "config_file": config, "ident_file": config, "hba_file": rules, "data_directory": data,

@@ -50,7 +50,9 @@ struct SnapshotFiles {
         guard try !FileSystem.names(in: VolumePast.directory(of: snapshot, volume: volume)).contains(snapshot) else {
             return
         }
-        throw JobFailure("the snapshot \(snapshot) has been removed; `trivet volume snapshots \(volume)` lists the others")
+        throw JobFailure(
+            "the snapshot \(snapshot) has been removed; `trivet volume snapshots \(volume)` lists the others"
+        )
     }
 
     /// Returns the size of the files. Their copy must not fill Ceph so far that the snapshot has to go.

@@ -13,7 +13,9 @@ struct VolumeRestore {
     func run() async throws {
         try StorageRoot.enter(context.volumeConfig())
         try HostFile.makeDirectory(".making", mode: 0o700)
-        let source = restore.snapshot.cephSnapshot.map { SnapshotFiles(of: restore.item.volume, in: $0, context: context) }
+        let source = restore.snapshot.cephSnapshot.map {
+            SnapshotFiles(of: restore.item.volume, in: $0, context: context)
+        }
         let staging = ".making/restore-\(restore.item.volume)"
         // The job of an interrupted command, or one on another host, may still use the staging directory.
         let lock = try await FileLock.awaiting("\(staging).lock")

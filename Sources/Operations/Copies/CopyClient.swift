@@ -52,7 +52,12 @@ package struct CopyClient: Workflow {
         let last = try await connections.withAny([workspace.draft().chosen(copy.host)], fallback: false) { session in
             while true {
                 guard let status = try await session.get(CopiesAPI.host).first(where: { $0.name == copy.name }) else {
-                    throw Failure(.failed, "\(copy.name) has been removed", host: copy.host, next: "trivet copy \(copy.stack)")
+                    throw Failure(
+                        .failed,
+                        "\(copy.name) has been removed",
+                        host: copy.host,
+                        next: "trivet copy \(copy.stack)"
+                    )
                 }
                 guard status.state == .starting else { return status }
                 line.show("\(copy.name): \(status.activity ?? "starting")".visible)
@@ -80,7 +85,8 @@ package struct CopyClient: Workflow {
             context,
             to: StackCopy.gateway(of: copy.name),
             port: try ForwardedPort("\(local):\(StackCopy.gatewayPort)"),
-            announcement: "Open it in a browser on this machine. Ctrl-C closes this access, and keeps the copy.\(addresses)"
+            announcement:
+                "Open it in a browser on this machine. Ctrl-C closes this access, and keeps the copy.\(addresses)"
         )
         try await forwarder.run()
     }
@@ -92,12 +98,21 @@ package struct CopyClient: Workflow {
             throw Failure.unknown("\(copy.name) has no database", [database ?? ""], among: copy.databases.map(\.name))
         }
         let paths = CopyPaths(copy.name)
-        var client = Command("mariadb", ["--no-defaults", "--socket=\(paths.mariaDBSocket)", "--default-character-set=utf8mb4", item.name])
+        var client = Command(
+            "mariadb",
+            ["--no-defaults", "--socket=\(paths.mariaDBSocket)", "--default-character-set=utf8mb4", item.name]
+        )
         if item.kind == .postgres {
             let owner: String? = try workspace.draft().postgres?.databases.first { $0.name == item.name }?.owner.name
             let options = ["--no-psqlrc"] + (terminal ? [] : ["--set=ON_ERROR_STOP=1"])
             let user: String = asRoot ? PostgresNames.superuser : owner ?? PostgresNames.superuser
-            client = PostgresLogin(paths.postgres).command("psql", options, database: item.name, user: user, isInteractive: true)
+            client = PostgresLogin(paths.postgres).command(
+                "psql",
+                options,
+                database: item.name,
+                user: user,
+                isInteractive: true
+            )
         }
         let host: Host = try workspace.draft().chosen(copy.host)
         return await workspace.connector.sharedCommand(for: host, script: "exec \(client)", terminal: terminal)

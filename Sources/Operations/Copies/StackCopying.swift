@@ -26,8 +26,12 @@ package struct StackCopying: Workflow {
     package func run() async throws -> CopyStatus {
         let client = CopyClient(context)
         let hosts: [HostStatus] = try await agents.status().hosts
-        let existing = hosts.flatMap { $0.copies ?? [] }.first { $0.purpose == .copy && [$0.stack, $0.name].contains(stack) }
-        if let existing, moment == nil, images.isEmpty, databases.isEmpty { return try await client.awaitStart(of: existing) }
+        let existing = hosts.flatMap { $0.copies ?? [] }.first {
+            $0.purpose == .copy && [$0.stack, $0.name].contains(stack)
+        }
+        if let existing, moment == nil, images.isEmpty, databases.isEmpty {
+            return try await client.awaitStart(of: existing)
+        }
         let request: CopyRequest = try await request(for: existing?.stack ?? stack)
         let managers: [String] = hosts.filter { $0.answered && $0.swarm?.role == .manager }.map(\.name)
         // The request is checked before the old copy goes.
@@ -55,7 +59,11 @@ package struct StackCopying: Workflow {
         guard unknown.isEmpty else { throw Failure.unknown("there is no database", unknown, among: known.map(\.name)) }
         var request = CopyRequest(stack: name, who: dialogue.operatorName)
         request.images = images
-        request.databases = StackDatabases(of: stack, in: design.estate, and: known.filter { databases.contains($0.name) })
+        request.databases = StackDatabases(
+            of: stack,
+            in: design.estate,
+            and: known.filter { databases.contains($0.name) }
+        )
         guard let moment else { return request }
         let own = StackData(stack, in: design.estate)
         let data = StackData(stack: name, items: (own.items + (request.databases?.items ?? [])).unique)
@@ -76,13 +84,21 @@ package struct StackCopying: Workflow {
             )
         }
         request.moment = backup.moment
-        request.past = backup.parts.map { BackupRestore(item: $0.item, snapshot: $0.snapshot, into: $0.item.volume, until: $0.until) }
+        request.past = backup.parts.map {
+            BackupRestore(item: $0.item, snapshot: $0.snapshot, into: $0.item.volume, until: $0.until)
+        }
         let hosts: [HostBackups] = survey.report.hosts
         let replayed: [BackupRestore] = request.past.filter { !$0.item.kind.isFiles }
-        let able = hosts.filter { host in replayed.allSatisfy { $0.item.store?.canRun($0, on: host, among: hosts) == true } }
+        let able = hosts.filter { host in
+            replayed.allSatisfy { $0.item.store?.canRun($0, on: host, among: hosts) == true }
+        }
         if !replayed.isEmpty { request.hosts = able.map(\.host) }
-        for part in backup.strays { say("  ! \(part.item) is from \(LocalTime.text(part.time)), and the other data from \(time)") }
-        for item in survey.data.items where item.kind.isFiles && !backup.parts.contains(where: { $0.item.withoutHost == item }) && survey.exists(item) {
+        for part in backup.strays {
+            say("  ! \(part.item) is from \(LocalTime.text(part.time)), and the other data from \(time)")
+        }
+        for item in survey.data.items
+        where item.kind.isFiles && !backup.parts.contains(where: { $0.item.withoutHost == item }) && survey.exists(item)
+        {
             say("  ! \(item) is copied as it is now")
         }
     }

@@ -58,7 +58,8 @@ package final class PortForwarder: Workflow {
         } catch {
             var failure = Failure.of(error)
             let other = port.local < 50000 ? port.local + 10000 : port.local - 1
-            let example: String = announcement == nil ? "`trivet forward \(name) \(other):\(port.remote)`" : "`--port \(other)`"
+            let example: String =
+                announcement == nil ? "`trivet forward \(name) \(other):\(port.remote)`" : "`--port \(other)`"
             failure.next = "choose another local port, as in \(example)"
             throw failure
         }

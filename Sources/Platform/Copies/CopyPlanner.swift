@@ -67,7 +67,8 @@ package struct CopyPlanner: Sendable {
             let service: String? = image == argument ? nil : argument.bytes(before: "=")
             var repository: String? = ImageReference(image).repository
             if let service {
-                repository = own.first { [service, "\(request.stack)_\(service)"].contains($0.spec.name) }?.origin.repository
+                repository =
+                    own.first { [service, "\(request.stack)_\(service)"].contains($0.spec.name) }?.origin.repository
             } else if repositories.count == 1 {
                 repository = repositories.first
             }
@@ -90,7 +91,9 @@ package struct CopyPlanner: Sendable {
 
     /// What one container of each service takes now, with a quarter more, and the temporary database servers.
     private var neededMemory: Int {
-        let largest: [Int] = Dictionary(grouping: containers, by: \.service).values.map { $0.compactMap(\.memory).max() ?? 0 }
+        let largest: [Int] = Dictionary(grouping: containers, by: \.service).values.map {
+            $0.compactMap(\.memory).max() ?? 0
+        }
         return largest.reduce(0, +) * 5 / 4 + Set(request.databases?.items.map(\.kind) ?? []).count * Self.serverMemory
     }
 
@@ -124,8 +127,12 @@ package struct CopyPlanner: Sendable {
             )
         }
         let candidates: [HostStatus] = hosts.filter { tied.isEmpty || tied.contains($0.name) }
-        let rank = { (host: HostStatus) in (containers.contains { $0.host == host.name && $0.state == .running } ? 0 : 1, free(on: host)) }
-        if let best = candidates.filter({ obstacle(on: $0) == nil }).max(by: { rank($0) < rank($1) }) { return best.name }
+        let rank = { (host: HostStatus) in
+            (containers.contains { $0.host == host.name && $0.state == .running } ? 0 : 1, free(on: host))
+        }
+        if let best = candidates.filter({ obstacle(on: $0) == nil }).max(by: { rank($0) < rank($1) }) {
+            return best.name
+        }
         throw Failure(
             .refused,
             "no host can run a copy of \(request.stack)",
@@ -148,6 +155,7 @@ package struct CopyPlanner: Sendable {
         }
         if kinds.contains(.postgres), host.postgres?.server == nil { return "has no working PostgreSQL member" }
         guard free(on: host) < neededMemory + Self.spareMemory else { return nil }
-        return "has \(ByteCount.text(free(on: host))) of free memory, and the copy needs \(ByteCount.text(neededMemory + Self.spareMemory))"
+        return
+            "has \(ByteCount.text(free(on: host))) of free memory, and the copy needs \(ByteCount.text(neededMemory + Self.spareMemory))"
     }
 }

@@ -203,20 +203,20 @@ extension BackupCommands.Status {
     /// Explains a job's exit status, or returns nil if it is only that of a program.
     package static func meaning(of status: Int) -> String? {
         switch status {
-            case missing: "the requested data does not exist"
-            case present: "the target name is already in use"
-            case incompleteDump: "the dump was incomplete, so nothing was saved"
-            case untested: "the dump is complete, but could not be loaded for a test"
-            case noRoom: "there is not enough free disk space"
-            case differs: "the restored data does not match the original"
-            case noChanges: "the host's database logs do not have all changes since the backup"
-            case away: "the backup repository did not respond"
-            case needsPruning:
-                "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
-            case ahead:
-                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"
-            case behind: "the host's database member is not synced"
-            case BackupRecord.partialStatus: "some files could not be read"
+        case missing: "the requested data does not exist"
+        case present: "the target name is already in use"
+        case incompleteDump: "the dump was incomplete, so nothing was saved"
+        case untested: "the dump is complete, but could not be loaded for a test"
+        case noRoom: "there is not enough free disk space"
+        case differs: "the restored data does not match the original"
+        case noChanges: "the host's database logs do not have all changes since the backup"
+        case away: "the backup repository did not respond"
+        case needsPruning:
+            "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
+        case ahead:
+            "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"
+        case behind: "the host's database member is not synced"
+        case BackupRecord.partialStatus: "some files could not be read"
         default: nil
         }
     }

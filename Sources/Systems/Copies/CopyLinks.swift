@@ -10,7 +10,7 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     package static let command = "copy-gateway"
     /// The status with which the gateway says that the application does not respond. No application uses it.
     package static let silentStatus = 599
-    
+
     /// The spellings of the two slashes before a host name: plain, in JSON, and in a query.
     private static let slashes: [[UInt8]] = ["//", #"\/\/"#, "%2F%2F", "%2f%2f"].map { Array($0.utf8) }
     private static let secureSchemes: [[UInt8]] = ["https:", "wss:", "https%3A", "https%3a"].map { Array($0.utf8) }
@@ -32,8 +32,6 @@ package struct CopyLinks: Sendable, Equatable, Codable {
         let name: String = header.bytes(before: ":").lowercased()
         return name.hasByteSuffix(suffix) ? String(name.dropLast(suffix.count)) : nil
     }
-
-    
 
     package func site(at name: String, path: String) -> StackCopy.Site? {
         let key: RouteKey? = RouteKey.receiving(host: name, path: path, among: sites.map { RouteKey($0.route) })
@@ -94,7 +92,8 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     }
 
     private static func isOfName(_ byte: UInt8) -> Bool {
-        (97...122).contains(byte | 0x20) || (48...57).contains(byte) || byte == UInt8(ascii: ".") || byte == UInt8(ascii: "-")
+        (97...122).contains(byte | 0x20) || (48...57).contains(byte) || byte == UInt8(ascii: ".")
+            || byte == UInt8(ascii: "-")
     }
 
     /// Turns `https` into `http` if the scheme precedes the last bytes.

@@ -43,9 +43,14 @@ package struct CopyServices: Sendable {
         let parts: [Int] = copy.databases?.address.splitBytes(at: ".").compactMap { Int($0) } ?? []
         guard parts.count == 4 else { return request }
         let taken: [String] = others.flatMap { $0["IPAM"]["Config"].items }.compactMap { $0["IPRange"].text }
-        func address(_ offset: Int) -> String { "\(parts[0]).\(parts[1]).\(parts[2] / 4 * 4 + offset / 256).\(offset % 256)" }
+        func address(_ offset: Int) -> String {
+            "\(parts[0]).\(parts[1]).\(parts[2] / 4 * 4 + offset / 256).\(offset % 256)"
+        }
         let own: Int = (parts[2] % 4 * 256 + parts[3]) / 64 * 64
-        guard let start = stride(from: 0, to: 1024, by: 64).first(where: { $0 != own && !taken.contains("\(address($0))/26") })
+        guard
+            let start = stride(from: 0, to: 1024, by: 64).first(where: {
+                $0 != own && !taken.contains("\(address($0))/26")
+            })
         else { return nil }
         let range: JSONValue = [
             "Subnet": .string("\(address(0))/22"), "IPRange": .string("\(address(start))/26"),
@@ -67,7 +72,9 @@ package struct CopyServices: Sendable {
             "User": "65534:65534", "ReadOnly": true, "CapabilityDrop": ["ALL"], "Mounts": [mount],
         ]
         // The databases listen in this container's network namespace, so a replacement would be of no use.
-        let task: JSONValue = ["ContainerSpec": container, "RestartPolicy": ["Condition": "on-failure", "MaxAttempts": 2]]
+        let task: JSONValue = [
+            "ContainerSpec": container, "RestartPolicy": ["Condition": "on-failure", "MaxAttempts": 2],
+        ]
         var spec = spec(named: StackCopy.gateway(of: copy.name), task: task, aliases: [])
         let snapshots: [String] = [copy.snapshot] + copy.past.compactMap(\.snapshot.cephSnapshot)
         spec["Labels"][Labels.copySnapshots] = .string(snapshots.unique.joined(separator: " "))
@@ -82,7 +89,9 @@ package struct CopyServices: Sendable {
         var container: JSONValue = task["ContainerSpec"]
         container["Mounts"] = .array(container["Mounts"].items.compactMap { Self.isolated($0, places: places) })
         container["CapabilityAdd"] = .array(
-            container["CapabilityAdd"].items.filter { Self.usualCapabilities.contains($0.text?.trimmingBytePrefix("CAP_") ?? "") }
+            container["CapabilityAdd"].items.filter {
+                Self.usualCapabilities.contains($0.text?.trimmingBytePrefix("CAP_") ?? "")
+            }
         )
         if let image = copy.images[live] { container["Image"] = .string(image) }
         // Nothing restarts a container that is slow to migrate its data, and no probe's delay holds up the start.
@@ -90,7 +99,8 @@ package struct CopyServices: Sendable {
         task["ContainerSpec"] = container
         task["Resources"]["Reservations"] = .null
         // The services start at once, so one may fail until its dependency is ready.
-        let isLasting: Bool = task["RestartPolicy"]["Condition"].text ?? "any" == "any" && model["Labels"][Labels.run] == .null
+        let isLasting: Bool =
+            task["RestartPolicy"]["Condition"].text ?? "any" == "any" && model["Labels"][Labels.run] == .null
         task["RestartPolicy"] = ["Condition": .string(isLasting ? "any" : "on-failure"), "Delay": 2_000_000_000]
         return spec(named: copy.name(ofService: live), task: task, aliases: aliases.compactMap(\.text).unique)
     }

@@ -59,7 +59,10 @@ package struct CopyStartup: Sendable {
             guard !all.contains(where: { $0.isServing || $0.isComplete }) else { continue }
             stopped = stopped ?? service
             guard failedTasks[service]?.count ?? 0 >= Patience.crashes, elapsed >= patience else { continue }
-            return .failed("\(service) does not start: \(failed.last?.terminalFailure ?? "it crashes")", service: service)
+            return .failed(
+                "\(service) does not start: \(failed.last?.terminalFailure ?? "it crashes")",
+                service: service
+            )
         }
         runningSince = stopped == nil ? runningSince ?? elapsed : nil
         if let stopped { return .waiting("\(stopped) has not started") }

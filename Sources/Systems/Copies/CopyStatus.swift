@@ -63,7 +63,8 @@ package struct CopyStatus: Sendable, Equatable, Codable {
     package var trialResult: String {
         guard let seconds else { return "it could not be rehearsed: \(problem ?? "its copy was removed")" }
         guard let problem else {
-            return "it started on a copy of the data in \(Age.text(seconds))" + (routes.isEmpty ? "" : ", and its pages respond")
+            return "it started on a copy of the data in \(Age.text(seconds))"
+                + (routes.isEmpty ? "" : ", and its pages respond")
         }
         let line: String = lines.last.map { " (\($0.prefix(160)))" } ?? ""
         return "it failed on a copy of the data, without Internet access: \(problem)\(line)".visible

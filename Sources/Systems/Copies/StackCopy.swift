@@ -68,7 +68,9 @@ package struct StackCopy: Sendable, Equatable, Codable {
     package var name: String { Self.name(of: stack, for: purpose) }
     package var ends: Date { began + Self.lifetime }
     /// The snapshot that holds the current volumes still.
-    package var snapshot: String { "\(AutomaticSnapshots.copyPrefix)\(name)-\(Digest.sha256("\(began) \(nonce)").prefix(16))" }
+    package var snapshot: String {
+        "\(AutomaticSnapshots.copyPrefix)\(name)-\(Digest.sha256("\(began) \(nonce)").prefix(16))"
+    }
     /// Follows a route's name in the copy's addresses. Other users of the operator's machine, and the web pages that are
     /// open there, must not be able to guess it.
     package var suffix: String { ".\(Digest.sha256("address \(nonce)").prefix(12)).localhost" }
@@ -76,7 +78,9 @@ package struct StackCopy: Sendable, Equatable, Codable {
     package var nonce = ""
 
     /// Returns the name of a live service's copy. Swarm allows 63 characters.
-    package func name(ofService live: String) -> String { Self.fitting("\(name)_\(live.trimmingBytePrefix("\(stack)_"))") }
+    package func name(ofService live: String) -> String {
+        Self.fitting("\(name)_\(live.trimmingBytePrefix("\(stack)_"))")
+    }
 
     /// The name of the service through which everything enters the copy's network.
     package static func gateway(of name: String) -> String { fitting("trivet-gate-\(name)") }

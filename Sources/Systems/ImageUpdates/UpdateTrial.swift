@@ -20,7 +20,9 @@ extension UpdateChoice {
 
     /// The rehearsal that is under way, with its unit.
     package var runningTrial: (unit: String, trial: UpdateTrial)? {
-        memory.offers.compactMap { name, offer in offer.trial.flatMap { $0.result == nil ? (name, $0) : nil } }.min { $0.0 < $1.0 }
+        memory.offers.compactMap { name, offer in offer.trial.flatMap { $0.result == nil ? (name, $0) : nil } }.min {
+            $0.0 < $1.0
+        }
     }
 
     /// The updates that could be rehearsed now, if they wait for approval. This needs no status of the estate.
@@ -36,7 +38,9 @@ extension UpdateChoice {
 
     package func nextTrial(among units: [UpdateUnit]) -> UpdateCandidate? {
         guard gate == nil else { return nil }
-        let waiting = untried(among: units).filter { $0.unit.settings.policy == .notify || caution($0.unit, $0.offer) != nil }
+        let waiting = untried(among: units).filter {
+            $0.unit.settings.policy == .notify || caution($0.unit, $0.offer) != nil
+        }
         return waiting.min { $0.precedes($1) }
     }
 }

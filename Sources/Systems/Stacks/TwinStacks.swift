@@ -14,12 +14,16 @@ package enum TwinStacks {
         let writers = (mariaDB + postgres).filter { !$0.writes.isEmpty }
         return design.stacks.filter { new.contains($0.name) }.compactMap { stack in
             for user in writers where stack.uses(user.password) {
-                guard let live = design.stacks.first(where: { !new.contains($0.name) && $0.uses(user.password) && $0.isTwin(of: stack) })
+                guard
+                    let live = design.stacks.first(where: {
+                        !new.contains($0.name) && $0.uses(user.password) && $0.isTwin(of: stack)
+                    })
                 else { continue }
                 return Failure(
                     .refused,
                     "the new stack \(stack.name) runs the same program as \(live.name), and would write to its live database \(user.writes[0])",
-                    next: "to try something out, run `trivet copy \(live.name)`. Otherwise give \(stack.name) its own database, "
+                    next:
+                        "to try something out, run `trivet copy \(live.name)`. Otherwise give \(stack.name) its own database, "
                         + "or its own user with `writes: [\(user.writes[0])]` to share this one"
                 )
             }

@@ -30,7 +30,9 @@ package enum SnapshotRotation {
     package static func work(existing: [String], schedule: SnapshotSchedule, now: Date) -> Work {
         // A snapshot dated in the future counts as the oldest, so that a clock error cannot stall the schedule.
         let own = existing.compactMap { name in
-            time(of: name).flatMap { name == Self.name(at: $0) ? (name: name, time: $0 > now ? .distantPast : $0) : nil }
+            time(of: name).flatMap {
+                name == Self.name(at: $0) ? (name: name, time: $0 > now ? .distantPast : $0) : nil
+            }
         }.sorted { ($0.time, $0.name) < ($1.time, $1.name) }
         let isDue = own.last.map { now.timeIntervalSince($0.time) >= Double(schedule.every) } ?? true
         let made = isDue ? name(at: now) : nil

@@ -23,7 +23,9 @@ extension FakeEstate.State {
     }
 
     mutating func copySnapshot(_ snapshot: String, to volume: String) -> CommandResult {
-        guard volumes.insert(volume).inserted else { return CommandResult(status: Int32(BackupCommands.Status.present)) }
+        guard volumes.insert(volume).inserted else {
+            return CommandResult(status: Int32(BackupCommands.Status.present))
+        }
         copiedSnapshots[volume] = snapshot
         return CommandResult(status: 0)
     }

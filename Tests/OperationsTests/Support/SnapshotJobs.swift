@@ -20,7 +20,10 @@ struct SnapshotJobs: Programs {
             return try await others.feed(command, pieces: pieces, onLine: onLine)
         }
         let frame: [UInt8] = await pieces() ?? []
-        let request = try StatusCoding.decoder().decode(BackupJobRequest.self, from: Data(frame.drop { $0 != 10 }.dropFirst()))
+        let request = try StatusCoding.decoder().decode(
+            BackupJobRequest.self,
+            from: Data(frame.drop { $0 != 10 }.dropFirst())
+        )
         guard case .restore(let restore) = request.job, let snapshot = restore.snapshot.cephSnapshot else { return 1 }
         let status = try await estate.run(Command("trivet-copy", [snapshot, restore.into]), on: request.host).status
         await onLine(HostJobMessage<BackupJobRequest>.line(forStatus: status))

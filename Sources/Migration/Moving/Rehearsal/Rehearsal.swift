@@ -30,7 +30,12 @@ struct Rehearsal {
                 report = try await rehearse(with: old, on: stage)
             }
         } catch let failure as JobFailure {
-            throw Failure(.failed, "copying the data for the rehearsal failed", words: failure.words, next: MoveContext.again)
+            throw Failure(
+                .failed,
+                "copying the data for the rehearsal failed",
+                words: failure.words,
+                next: MoveContext.again
+            )
         }
         return report
     }
@@ -111,7 +116,11 @@ extension MoveContext {
     var rehearsedCopy: StackCopy {
         var copy = StackCopy(of: request.app, for: .rehearsal, on: request.host, at: Date())
         let items: [BackupItem] = request.plan.databases.map { BackupItem(.database, $0) }
-        copy.databases = StackDatabases(items, accounts: request.rehearsal.accounts, address: request.rehearsal.serviceAddress)
+        copy.databases = StackDatabases(
+            items,
+            accounts: request.rehearsal.accounts,
+            address: request.rehearsal.serviceAddress
+        )
         return copy
     }
 }

@@ -45,8 +45,6 @@ package struct BackupRestoring: Workflow {
         }
     }
 
-    
-
     /// Whether the copy is named after the second of its data. A repeated command can then trust a copy that exists.
     private var reusesCopy: Bool { replace && name == nil }
 
@@ -65,7 +63,8 @@ package struct BackupRestoring: Workflow {
         let replacer = replace ? try replacer(for: first) : nil
         let without = try workspace.estate().backup?.without ?? []
         var warnings: [String] =
-            restores.filter { $0.snapshot.cephSnapshot == nil }.compactMap(sources.catalog.warning) + restores.flatMap { $0.omissions(without: without) }
+            restores.filter { $0.snapshot.cephSnapshot == nil }.compactMap(sources.catalog.warning)
+            + restores.flatMap { $0.omissions(without: without) }
         if what != nil, first.path == nil, table == nil, let hint = await stackHint(for: first.item) {
             warnings.append(hint)
         }

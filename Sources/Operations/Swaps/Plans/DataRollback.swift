@@ -151,7 +151,10 @@ struct DataRollback: Workflow {
                 }
                 var part = Part(store: store, work: work)
                 if work.source == .snapshot {
-                    part.restore = restore(of: part, from: .init(cephSnapshot: point.snapshot, of: [name], at: point.time))
+                    part.restore = restore(
+                        of: part,
+                        from: .init(cephSnapshot: point.snapshot, of: [name], at: point.time)
+                    )
                 }
                 parts.append(part)
             }

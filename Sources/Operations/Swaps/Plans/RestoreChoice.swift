@@ -34,7 +34,8 @@ extension BackupRestoring {
     /// A database or volume can have the name of a stack. Scripts that were written for version 0.2.0 mean that item.
     private func meansStack(_ text: String, _ sources: RestoreSources) throws -> Bool {
         guard try workspace.draft().stack(named: text.trimmingBytePrefix(StackData.prefix)) != nil else { return false }
-        let saved = (sources.catalog.backups + sources.snapshots).flatMap(\.tags).unique.compactMap(BackupItem.init).filter(\.kind.isData)
+        let saved = (sources.catalog.backups + sources.snapshots).flatMap(\.tags).unique.compactMap(BackupItem.init)
+            .filter(\.kind.isData)
         let isForItem = name != nil || table != nil
         guard let namesake = BackupItem.named(text, among: saved).first else {
             guard isForItem else { return true }

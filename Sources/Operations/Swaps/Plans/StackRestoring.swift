@@ -36,7 +36,9 @@ struct StackRestoring: Workflow {
         let survey = try await withStoreAccess { try await StackSurvey(of: data, in: context, via: $0) }
         var choice = try StackMoment(survey, notAfter: limit)
         // The command that continues an interrupted restore names a time, and must make the same choice.
-        if limit == nil, !survey.sources.snapshots.isEmpty { choice = try StackMoment(survey, notAfter: choice.backup.limit) }
+        if limit == nil, !survey.sources.snapshots.isEmpty {
+            choice = try StackMoment(survey, notAfter: choice.backup.limit)
+        }
         return StackRestorePlan(survey, backup: choice.backup, remarks: choice.remarks, now: Date())
     }
 }
