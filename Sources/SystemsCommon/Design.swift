@@ -7,6 +7,8 @@ package import Planning
 package struct Design: Sendable {
     package var estate: Estate
     package var stacks: [Stack]
+    /// The estate's stacks that the deployment of a single one leaves alone.
+    package var otherStacks: [Stack] = []
     package var certificates: Certificates
     /// Docker's `config.json` for the registries that require a login.
     package var logins: SealedText?

@@ -90,7 +90,7 @@ struct CopiesPart: AgentPart, StatusContributor, CancellableService {
 
     private func removeAbandoned() async throws {
         let docker = context.docker
-        let ready = Set(try await docker.nodes().filter { $0.status?.state == .ready }.map(\.name))
+        let ready = Set(try await docker.nodes().filter { $0.status?.state != .down }.map(\.name))
         let now: Int = TaskClock.unixTime
         for service in try await docker.services(filters: ["label": [Labels.copyOf]])
         where CopyServices.isAbandoned(labels: service.spec.labels ?? [:], now: now, readyHosts: ready) {

@@ -1,6 +1,7 @@
 import AgentAPI
 import Estate
 import FoundationEssentials
+import Hosts
 import Hummingbird
 import Planning
 import ServiceLifecycle
@@ -10,8 +11,8 @@ import Timeouts
 /// The part of the agent that rehearses the updates that wait for approval, each on a copy of its stack. The Swarm
 /// leader chooses one at a time, and stores the result with the offer.
 struct UpdateTrialsPart: AgentPart, CancellableService {
-    /// The seconds for which a trial's host may be silent about it.
-    private static let patience = 600.0
+    /// The seconds after which a host that does not know its trial, or does not respond, has lost it.
+    private static let patience = (unknown: 120.0, silent: 3600.0)
 
     let system = SystemName("update-trials")
     let peerPostPaths: Set<String> = [CopiesAPI.trial.path]
@@ -84,14 +85,15 @@ struct UpdateTrialsPart: AgentPart, CancellableService {
 
     private func follow(_ trial: UpdateTrial, of name: String) async throws {
         let stack: String? = await starter.store.knownUnits.first { $0.name == name }?.settings.stack
-        var statuses: [CopyStatus] = copies.units.statuses()
+        var statuses: [CopyStatus]? = copies.units.statuses()
         if let peer = context.peers.all.first(where: { $0.name == trial.host }) {
-            statuses = (try? await context.peers.ask(peer, CopiesAPI.host, NoContent()).get()) ?? []
+            statuses = try? await context.peers.ask(peer, CopiesAPI.host, NoContent()).get()
         }
         // The hosts' clocks differ a little, and an earlier trial of the stack is at least one pass older.
-        let status = statuses.first { $0.purpose == .trial && $0.stack == stack && $0.began > trial.began - 10 }
+        let status = statuses?.first { $0.purpose == .trial && $0.stack == stack && $0.began > trial.began - 10 }
         if let status, status.state == .ended { return try await end(name, result: status.trialResult) }
-        guard status == nil, TaskClock.date > trial.began + Self.patience else { return }
+        let patience: Double = statuses == nil ? Self.patience.silent : Self.patience.unknown
+        guard status == nil, TaskClock.date > trial.began + patience else { return }
         try await end(name, result: "it could not be rehearsed: \(trial.host) has lost the copy")
     }
 

@@ -39,18 +39,21 @@ struct ReleaseRestorer: Sendable {
         let unsettled: [String] = services.filter { $0.hasFailedUpdate || $0.hasUpdateOverride }.map(\.spec.name)
         let written: [String] = Set(restoration.specs.map(\.serviceName) + unsettled).sorted()
         for old in written.compactMap({ target[$0] }) {
-            try await write(restoration.restored(old), exists: current[old.serviceName] != nil)
+            try await write(restoration.restored(old), exists: current[old.serviceName] != nil, isUndo: isUndo)
         }
         return (written, remarks)
     }
 
-    private func write(_ spec: JSONValue, exists: Bool) async throws {
+    private func write(_ spec: JSONValue, exists: Bool, isUndo: Bool) async throws {
         let image: String = spec["TaskTemplate"]["ContainerSpec"]["Image"].text ?? ""
         let login: Docker.Login? = updates.store.logins[ImageReference(image).server]
         guard exists else { return try await docker.create(service: spec, login: login) }
         try await docker.change(service: spec.serviceName, login: login) { current in
+            let proven: JSONValue = current["Labels"][Labels.provenTasks]
             current = spec
             UpdateOverride.hurry(&current)
+            // The broken replica runs until its replacement does, and must get no visitors meanwhile.
+            if isUndo, proven != .null { current["Labels"][Labels.provenTasks] = proven }
         }
     }
 

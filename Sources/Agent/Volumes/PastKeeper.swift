@@ -18,7 +18,9 @@ struct PastKeeper: Sendable {
         }
         let usage: Double = 1 - Double(facts.available) / Double(max(1, facts.size))
         // A copy claims its snapshot before that exists, so the claims are read after the names.
-        let claims = await Result.of { try await used() }
+        let claims = await Result.of {
+            try await used().union(files.read(within: 60) { try Self.claimsOfRestores(in: $0) })
+        }
         let work = AutomaticSnapshots.work(
             existing: existing,
             used: (try? claims.get()) ?? Set(existing),
@@ -38,5 +40,16 @@ struct PastKeeper: Sendable {
             )
         }
         _ = try claims.get()
+    }
+
+    /// Also removes the claims that have run out.
+    private static func claimsOfRestores(in root: String) throws -> [String] {
+        let directory = "\(root)/\(AutomaticSnapshots.claims)"
+        return try FileSystem.names(in: directory).filter { name in
+            guard let made = HostFile.text("\(directory)/\(name)").flatMap({ Int($0) }) else { return true }
+            let isOver: Bool = Double(TaskClock.unixTime - made) > AutomaticSnapshots.claimTime
+            if isOver { try HostFile.remove("\(directory)/\(name)") }
+            return !isOver
+        }
     }
 }

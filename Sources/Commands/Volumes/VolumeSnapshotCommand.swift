@@ -36,8 +36,9 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         request.isRemoval = remove != nil
         let reply = try await client.submit(VolumesAPI.snapshot, request, on: volume.host)
         let made = reply.snapshots?.first ?? ""
+        let scope: String = VolumePast.isOfAllVolumes(made) ? " of all volumes" : ""
         Terminal.say(
-            remove == nil ? "created the snapshot \(made) in \(reply.path ?? "")" : "removed the snapshot \(made)"
+            remove == nil ? "created the snapshot \(made) in \(reply.path ?? "")" : "removed the snapshot \(made)\(scope)"
         )
     }
 }

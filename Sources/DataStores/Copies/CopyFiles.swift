@@ -14,6 +14,9 @@ struct CopyFiles: Sendable {
     /// The directories through which a container could reach the host's sockets, devices or Docker's own files.
     private static let closed = ["/run", "/var/run", "/var/spool", "/proc", "/sys", "/dev", "/var/lib/docker"]
 
+    /// The time for which the rehearsal of an update may pause the live containers.
+    private static let longestUnaskedPause = Duration.seconds(3)
+
     let copy: StackCopy
     let paths: CopyPaths
     let context: JobContext
@@ -25,6 +28,10 @@ struct CopyFiles: Sendable {
     func takeSnapshot(for services: [Docker.Service]) async throws {
         let current = services.flatMap(\.mounts).compactMap(volume).filter { past(of: $0) == nil }
         guard usesSnapshot, !current.isEmpty else { return }
+        let ceph = try FileSystem.facts(storage.root)
+        guard Double(ceph.available) > Double(ceph.size) * (1 - AutomaticSnapshots.highestUsage) else {
+            throw Failure(.refused, "Ceph is too full for a snapshot of the volumes", next: "trivet storage")
+        }
         let words: [String] = [VolumeScripts.allVolumes, copy.snapshot]
         let command = VolumeScripts(config: storage).keeping("make_snapshot", words, within: 60)
         try await Shell.check(command, what: "making a snapshot of the volumes failed")
@@ -62,7 +69,8 @@ struct CopyFiles: Sendable {
             try await provide(files, at: place, holdsStill: true, volume: name)
             return true
         }
-        guard let files = try await name.map(storage.path) ?? hostPath(of: mount), Inode(files) != nil else {
+        let found: String? = name == nil ? try await hostPath(of: mount) : name.map(storage.path)
+        guard let files = found, Inode(files) != nil else {
             if name == nil { context.log.warn("\(source.visible) is left out, because it cannot be copied") }
             return false
         }
@@ -81,7 +89,10 @@ struct CopyFiles: Sendable {
             [nil, VolumeDriver.name].contains(mount.volume?.driver?.name)
         else { return nil }
         let name = ImageVolume.names(for: source, replicas: 1).first ?? "\(source.bytes(before: "{{"))\(copy.host)"
-        return VolumeName.isValid(name) ? name : nil
+        guard VolumeName.isValid(name) else { return nil }
+        // An external volume names no driver, and may be one of Docker's own.
+        let isKnown: Bool = mount.volume?.driver?.name != nil || past(of: name) != nil
+        return isKnown || FileSystem.isDirectory(storage.path(of: name)) ? name : nil
     }
 
     /// Returns the path of a bind mount or of a plain local volume. Anything else would lead to something live.
@@ -115,8 +126,12 @@ struct CopyFiles: Sendable {
             return try JobFailure.check(first.status, words: Failure.tail(first.errors))
         }
         // The files of a database fit together only if they are from one moment.
+        let pause: Duration = try await ContinuousClock().measure { _ = try await Shell.run(rsync) }
+        guard copy.purpose != .trial || pause < Self.longestUnaskedPause else {
+            throw JobFailure("copying \((volume ?? files).visible) would pause the live application for too long")
+        }
         let freeze = ContainerFreeze(docker: context.places.docker, path: files, volume: volume)
-        switch try await freeze.run("\(rsync) || [ $? = 24 ]", expecting: .zero) {
+        switch try await freeze.run("\(rsync) || [ $? = 24 ]", expecting: pause) {
         case .done: break
         case .disturbed: context.log.warn("\((volume ?? files).visible) has changed while it was copied")
         case .failed(let cause): throw JobFailure("\((volume ?? files).visible) cannot be copied: \(cause)")

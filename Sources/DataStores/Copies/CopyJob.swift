@@ -33,8 +33,7 @@ package enum CopyJob: HostJob {
 private final class CopyLife: Sendable {
     private struct Stopped: Error {}
 
-    /// A copy ends if less than this share of its host's disk is free.
-    private static let leastFreeShare = 0.05
+    
 
     private let copy: StackCopy
     private let docker: Docker.Client
@@ -58,7 +57,7 @@ private final class CopyLife: Sendable {
         }
         do {
             try await untilTerminated(throwing: Stopped()) { [self] in
-                try await CopyRun(copy, docker: docker, log: log).with { stage in
+                try await CopyRun(copy, docker: docker, log: log).with { [self] stage in
                     try await start(stage)
                     if copy.purpose == .copy { try await keep(stage) }
                 }
@@ -134,6 +133,7 @@ private final class CopyLife: Sendable {
             }
             let elapsed: Duration = began.duration(to: .now)
             let verdict = startup.judge(tasks: tasks, pages: pages, elapsed: elapsed)
+            if verdict == .works { note { $0.pages = pages } }
             guard case .waiting(let reason) = verdict else { return verdict }
             note { $0.activity = "waiting, because \(reason)" }
             try await TaskClock.sleep(for: elapsed < .seconds(10) ? .milliseconds(250) : .seconds(1))
@@ -150,15 +150,7 @@ private final class CopyLife: Sendable {
 
     /// Returns when the copy's time is over, or its stack has been removed.
     private func keep(_ stage: CopyRun.Stage) async throws {
-        let paths = CopyPaths(copy.name)
-        while TaskClock.date < copy.ends, stage.gateway.isRunning {
-            for directory in [paths.directory, HostFile.parent(of: paths.changes)] where HostFile.exists(directory) {
-                let disk = try FileSystem.facts(directory)
-                guard Double(disk.available) < Double(disk.size) * Self.leastFreeShare else { continue }
-                throw Failure(.refused, "the copy was removed, because its host's disk was nearly full")
-            }
-            try await TaskClock.sleep(for: .seconds(5))
-        }
+        while TaskClock.date < copy.ends, stage.gateway.isRunning { try await TaskClock.sleep(for: .seconds(5)) }
     }
 }
 

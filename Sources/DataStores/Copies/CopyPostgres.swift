@@ -94,7 +94,11 @@ struct CopyPostgres: Sendable {
         try await server.query(
             (roles.map(\.name) + groups).unique.map { "CREATE ROLE \(Quote.postgresName($0));" }.joined()
         )
-        for role in roles { try await server.perform(.role(role, present: PostgresContents.Role(name: role.name))) }
+        for role in roles {
+            var created: PostgresContents.Role = role
+            created.groups = []
+            try await server.perform(.role(role, present: created))
+        }
         let users: [String] = names.compactMap { member.cluster.databases[$0] }.flatMap {
             [$0.owner] + $0.writers + $0.readers
         }

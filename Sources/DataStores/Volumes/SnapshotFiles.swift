@@ -19,7 +19,7 @@ struct SnapshotFiles {
 
     /// Copies the files into a staging directory, and passes their path to `place` once they are complete.
     func stage(in staging: String, place: (String) async throws -> Void) async throws {
-        try checkPresence()
+        try claim()
         let files = "\(staging)/files"
         try await context.withDirectory(staging) {
             let size: Int = try requireRoom(for: path)
@@ -37,12 +37,18 @@ struct SnapshotFiles {
 
     /// Passes the path of one file or directory to `body`. No symbolic link of the volume is followed on the way.
     func with(_ inner: String, _ body: (String) async throws -> Void) async throws {
-        try checkPresence()
+        try claim()
         try await LinklessMount.with(HostFile.followed(path)) { root in
             guard Inode("\(root)/\(inner)") != nil else { throw JobFailure(BackupCommands.Status.missing) }
             _ = try requireRoom(for: "\(root)/\(inner)")
             try await body("\(root)/\(inner)")
         }
+    }
+
+    private func claim() throws {
+        try HostFile.makeDirectory(AutomaticSnapshots.claims, mode: 0o700)
+        try HostFile.write("\(AutomaticSnapshots.claims)/\(snapshot)", Array("\(TaskClock.unixTime)".utf8), mode: "0600")
+        try checkPresence()
     }
 
     /// Throws if the snapshot is gone. The open files of a removed snapshot read as zeros, without an error.
@@ -64,6 +70,6 @@ struct SnapshotFiles {
     }
 
     private static func bytes(in files: String) -> Int {
-        FileSystem.number("ceph.dir.rbytes", of: files) ?? FileStatus(files)?.number(.size) ?? 0
+        FileSystem.number("ceph.dir.rbytes", of: files) ?? (try? FileManager.default.attributesOfItem(atPath: files))?.number(.size) ?? 0
     }
 }

@@ -37,6 +37,7 @@ package struct Deployment: Workflow {
         guard let chosen = intent.stacks.first(where: { $0.name == stack }) else {
             throw Failure.unknown("the estate has no stack", [stack], among: intent.stacks.map(\.name))
         }
+        intent.otherStacks = intent.stacks.filter { $0.name != stack }
         intent.stacks = [chosen]
         return intent
     }

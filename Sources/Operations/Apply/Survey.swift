@@ -274,7 +274,8 @@ extension Survey {
         let security = SecurityOptionCheck(items, observed, in: design)
         lacking.merge(security.refusals) { first, _ in first }
         let new = Set(outcome.steps.filter { $0.change.action == .create }.map(\.resource.name))
-        plan.obstacles += security.obstacles + data.obstacles + TwinStacks.refusals(ofNew: new, in: design)
+        let twins: [Failure] = await TwinCheck.refusals(ofNew: new, in: design, hosts)
+        plan.obstacles += security.obstacles + data.obstacles + twins
         let ofFiles: [String] = security.warnings + deployed.sorted().flatMap { design.stackWarnings[$0] ?? [] }
         plan.warnings = (Stack.warnings(in: observed) + data.warnings + local + ofFiles).map(\.visible)
         plan.steps += SpaceCheck.permitted(StackOrder.sorted(outcome.steps, of: design.stacks), refusals).filter {

@@ -12,7 +12,8 @@ struct RestoreSources: Sendable {
     var catalog = BackupCatalog([])
     var snapshots: [Restic.Snapshot] = []
 
-    init(_ context: OperationContext) async throws {
+    /// - Parameter needsBackups: whether it is an error if only the snapshots can be listed.
+    init(_ context: OperationContext, needsBackups: Bool) async throws {
         let client = BackupClient(context)
         let estate = try context.workspace.estate()
         if estate.storage.engine == .ceph {
@@ -23,7 +24,11 @@ struct RestoreSources: Sendable {
             let hasRepository: Bool = try await client.agents.get(BackupsAPI.estate).settings != nil
             guard hasRepository || snapshots.isEmpty else { return }
         }
-        catalog = try await client.catalog()
+        do { catalog = try await client.catalog() } catch {
+            guard !needsBackups, !snapshots.isEmpty else { throw error }
+            client.say("  ! only the volumes' snapshots are considered, because the backups cannot be listed")
+            return
+        }
         report = try await client.report()
     }
 

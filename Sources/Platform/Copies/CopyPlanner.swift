@@ -65,14 +65,12 @@ package struct CopyPlanner: Sendable {
         for argument in request.images {
             let image: String = argument.bytes(after: "=") ?? argument
             let service: String? = image == argument ? nil : argument.bytes(before: "=")
-            var repository: String? = ImageReference(image).repository
+            let repository: String? = repositories.count == 1 ? repositories.first : ImageReference(image).repository
+            var changed: [Docker.Service] = own.filter { $0.origin.repository == repository }
             if let service {
-                repository =
-                    own.first { [service, "\(request.stack)_\(service)"].contains($0.spec.name) }?.origin.repository
-            } else if repositories.count == 1 {
-                repository = repositories.first
+                let named = own.first { [service, "\(request.stack)_\(service)"].contains($0.spec.name) }?.origin
+                changed = own.filter { $0.origin.repository == named?.repository && $0.origin.version == named?.version }
             }
-            let changed: [Docker.Service] = own.filter { $0.origin.repository == repository }
             for one in changed { images[one.spec.name] = image }
             let isPlain: Bool = image.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._:/@".contains($0)) }
             if image.isEmpty || !isPlain {

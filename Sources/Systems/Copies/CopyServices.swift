@@ -2,6 +2,7 @@ package import EngineTypes
 import Escaping
 import Estate
 import FoundationEssentials
+import Planning
 
 /// Derives the Swarm network and services of a copy from those of its stack.
 ///

@@ -9,7 +9,7 @@ package struct CopyStartup: Sendable {
     }
 
     /// The response of a site's front page, after its redirects.
-    package struct Page: Sendable, Equatable {
+    package struct Page: Sendable, Equatable, Codable {
         package var route: String
         package var service: String
         /// The status, or nil if the application did not respond.
@@ -36,7 +36,8 @@ package struct CopyStartup: Sendable {
     private let hasDependencies: Bool
     private var failedTasks: [String: Set<String>] = [:]
     private var troubleSince: Duration?
-    private var runningSince: Duration?
+    /// The tasks of the services without pages, and the time since which they have been the same.
+    private var unproven: (tasks: Set<String>, since: Duration) = ([], .zero)
 
     /// - Parameter hasDependencies: whether the copy has several services.
     package init(hasDependencies: Bool) { self.hasDependencies = hasDependencies }
@@ -54,17 +55,22 @@ package struct CopyStartup: Sendable {
         let patience: Duration = hasDependencies ? Patience.dependencies : .zero
         var stopped: String?
         for (service, all) in tasks.sorted(by: { $0.key < $1.key }) {
-            let failed: [Docker.Task] = all.filter { [.failed, .rejected].contains($0.status?.state) }
+            // Swarm starts most services again when their program ends, even without an error.
+            let isFinished: Bool = all.contains(where: \.isComplete) && all.allSatisfy(\.hasEnded)
+            let failed: [Docker.Task] = all.filter(\.hasEnded)
+            guard !isFinished else { continue }
             failedTasks[service, default: []].formUnion(failed.map(\.id))
-            guard !all.contains(where: { $0.isServing || $0.isComplete }) else { continue }
+            guard !all.contains(where: \.isServing) else { continue }
             stopped = stopped ?? service
             guard failedTasks[service]?.count ?? 0 >= Patience.crashes, elapsed >= patience else { continue }
             return .failed(
-                "\(service) does not start: \(failed.last?.terminalFailure ?? "it crashes")",
+                "\(service) does not start: \(failed.last?.terminalFailure ?? "it keeps ending")",
                 service: service
             )
         }
-        runningSince = stopped == nil ? runningSince ?? elapsed : nil
+        let others = tasks.filter { service in !pages.contains { $0.service == service.key } }
+        let current = Set(others.values.joined().map { "\($0.id) \($0.isServing)" })
+        if current != unproven.tasks { unproven = (current, elapsed) }
         if let stopped { return .waiting("\(stopped) has not started") }
         let broken: Page? = pages.first { $0.status ?? 0 >= 500 }
         troubleSince = broken == nil ? nil : troubleSince ?? elapsed
@@ -76,7 +82,11 @@ package struct CopyStartup: Sendable {
             return isFinal ? .failed(problem, service: broken.service) : .waiting(problem)
         }
         if let silent = pages.first(where: { $0.status == nil }) { return .waiting("\(silent.route) does not respond") }
-        let isProven: Bool = !pages.isEmpty || elapsed - (runningSince ?? elapsed) >= Patience.proof
+        let isProven: Bool = others.isEmpty || elapsed - unproven.since >= Patience.proof
         return isProven ? .works : .waiting("checking that the services keep running")
     }
+}
+
+extension Docker.Task {
+    fileprivate var hasEnded: Bool { isComplete || [.failed, .rejected].contains(status?.state) }
 }

@@ -33,6 +33,8 @@ package struct CopyStatus: Sendable, Equatable, Codable {
     /// The seconds that the application took from its start to its first good responses, or to its failure. It is nil if
     /// the application was never started.
     package var seconds: Int?
+    /// The responses of the front pages, once the application has started.
+    package var pages: [CopyStartup.Page] = []
     package var problem: String?
     /// The last log lines of the service that has failed.
     package var lines: [String] = []
@@ -59,12 +61,19 @@ package struct CopyStatus: Sendable, Equatable, Codable {
         routes.map { RouteKey($0) }.map { "http://\($0.name)\(suffix):\(port)\($0.path)/" }
     }
 
+    /// A page that asks for a login counts as one that responds.
+    private var pageResult: String {
+        let odd = pages.first { !(200..<300).contains($0.status ?? 0) && ![401, 403].contains($0.status) }
+        if let odd { return ", but \(odd.route) responds with \(odd.status ?? 0)" }
+        return pages.isEmpty ? "" : ", and its pages respond"
+    }
+
     /// Describes the end of an update's rehearsal.
     package var trialResult: String {
         guard let seconds else { return "it could not be rehearsed: \(problem ?? "its copy was removed")" }
         guard let problem else {
-            return "it started on a copy of the data in \(Age.text(seconds))"
-                + (routes.isEmpty ? "" : ", and its pages respond")
+            return "it started on a copy of the data in \(Age.text(seconds))\(pageResult)"
+                + (remarks.first.map { " (\($0))" } ?? "")
         }
         let line: String = lines.last.map { " (\($0.prefix(160)))" } ?? ""
         return "it failed on a copy of the data, without Internet access: \(problem)\(line)".visible

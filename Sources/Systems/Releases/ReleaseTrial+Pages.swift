@@ -75,7 +75,7 @@ extension ReleaseTrial {
         if let problem = pages.problem, isStarting(problem, release) {
             return awaitStart(problem, release, seen, now: now)
         }
-        let held: [String] = seen.services.filter { $0.provenTasks != nil }.map(\.spec.name)
+        let held: [String] = heldServices(in: seen).map(\.spec.name)
         if !held.isEmpty, pages.problem == nil {
             pages = PageTrial()
             return .lift(held)

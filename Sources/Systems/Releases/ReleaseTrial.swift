@@ -190,6 +190,11 @@ package struct ReleaseTrial: Sendable {
         return fail(Release.Fault("its tasks did not start in time (\(waiting))", isSure: false))
     }
 
+    /// The services whose other replicas wait for a check. While a release is undone, none does.
+    func heldServices(in seen: Observation) -> [Docker.Service] {
+        phase == .returning ? [] : seen.services.filter { $0.provenTasks != nil }
+    }
+
     /// Checks the first new task of each held service, which gets no visitors. Returns nil if there is none yet.
     private mutating func checkFirstReplicas(
         _ tasks: ReleaseTasks,
@@ -197,7 +202,7 @@ package struct ReleaseTrial: Sendable {
         _ seen: Observation,
         now: Duration
     ) -> Action? {
-        let held: [Docker.Service] = seen.services.filter { $0.provenTasks != nil }
+        let held: [Docker.Service] = heldServices(in: seen)
         let idle: [Docker.Service] = held.filter { $0.updateStatus?.state != .updating }
         if !idle.isEmpty, now - worked > Timeouts.idleHold { return .lift(idle.map(\.spec.name)) }
         guard !held.isEmpty else { return nil }

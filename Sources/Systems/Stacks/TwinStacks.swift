@@ -15,7 +15,7 @@ package enum TwinStacks {
         return design.stacks.filter { new.contains($0.name) }.compactMap { stack in
             for user in writers where stack.uses(user.password) {
                 guard
-                    let live = design.stacks.first(where: {
+                    let live = (design.stacks + design.otherStacks).first(where: {
                         !new.contains($0.name) && $0.uses(user.password) && $0.isTwin(of: stack)
                     })
                 else { continue }

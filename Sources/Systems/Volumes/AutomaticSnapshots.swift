@@ -16,6 +16,10 @@ package enum AutomaticSnapshots {
     package static let highestUsage = 0.8
     /// The start of the name of a snapshot that exists only for a copy of a stack.
     package static let copyPrefix = "copy-"
+    /// The directory in the storage root where a restore leaves the name of the snapshot that it reads.
+    package static let claims = ".claims"
+    /// The seconds for which such a claim keeps the snapshot, so that an interrupted restore can be finished.
+    package static let claimTime = 86_400.0
     static let prefix = "auto-"
     /// It is half a minute short of 15, because the agent looks twice a minute.
     private static let interval = 870.0

@@ -10,7 +10,7 @@ extension BackupRestoring {
     /// Restores a whole stack if the name means one, and otherwise the named item.
     package func run() async throws {
         let client = BackupClient(context)
-        let sources = try await RestoreSources(context)
+        let sources = try await RestoreSources(context, needsBackups: moment == nil)
         guard let what, try meansStack(what, sources), let stack = try await client.stack(named: what) else {
             return try await restoreItems(from: sources)
         }

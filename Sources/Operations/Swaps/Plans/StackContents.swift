@@ -18,7 +18,8 @@ struct StackContents: Sendable {
         let saved = backups.flatMap(\.tags).compactMap(BackupItem.init).unique
         // The old backups of an item that is no longer saved would keep the whole stack at their time.
         let settings = survey.report.settings
-        let candidates = survey.data.items.filter { settings?.excludes($0) != true }
+        let inSnapshots = Set(backups.filter { $0.cephSnapshot != nil }.flatMap(\.tags))
+        let candidates = survey.data.items.filter { settings?.excludes($0) != true || inSnapshots.contains($0.rawValue) }
         var filesOfServers: [BackupItem] = []
         for dump in candidates where loadsDumps && dump.kind == .dump && saved.contains(dump) {
             guard let server = survey.services.first(where: { $0.spec.name == dump.name }) else { continue }

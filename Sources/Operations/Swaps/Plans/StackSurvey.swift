@@ -16,11 +16,13 @@ struct StackSurvey: Sendable {
     /// The volumes and databases that exist, and the dumps that have a backup.
     let existing: [BackupItem]
 
-    init(of data: StackData, in context: OperationContext, via access: StoreAccess) async throws {
+    /// - Parameter isForTime: whether the operator has named a time, for which snapshots may be enough.
+    init(of data: StackData, in context: OperationContext, via access: StoreAccess, isForTime: Bool = false) async throws {
         let design = try await context.workspace.intent()
         self.design = design
         services = try await access.services()
-        sources = try await RestoreSources(context)
+        let hasOnlyVolumes: Bool = data.items.allSatisfy { [.volume, .dump].contains($0.kind) }
+        sources = try await RestoreSources(context, needsBackups: !isForTime || !hasOnlyVolumes)
         backups = sources.catalog.complete
         let saved: [BackupItem] = (backups + sources.snapshots).flatMap(\.tags).unique.compactMap(BackupItem.init)
         let dumps = saved.filter { $0.kind == .dump }
