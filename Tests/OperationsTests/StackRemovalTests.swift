@@ -159,4 +159,17 @@ struct StackRemovalTests {
         #expect(plan.volumes.map(\.name) == ["forum_files"])
         #expect(plan.databases == [Self.board])
     }
+
+    @Test func `an undeclared volume belongs to the stack with the longest matching name`() throws {
+        var traces = Self.traces(volumes: ["forum_cache", "forum_old_data", "forum_old_web.data-49f653fe"])
+        traces.otherStacks = ["forum_old"]
+        let all = try #require(try Self.belongings(traces))
+        #expect(all.record.volumes.map(\.name) == ["forum_cache"])
+        traces.otherStacks = ["forum"]
+        let unknown: StackBelongings? = try Self.belongings(of: "forum_old", traces)
+        #expect(unknown?.name == nil)
+        traces.isInHistory = true
+        let old = try #require(try Self.belongings(of: "forum_old", traces))
+        #expect(old.record.volumes.map(\.name) == ["forum_old_data", "forum_old_web.data-49f653fe"])
+    }
 }

@@ -57,7 +57,7 @@ struct RemovalUndoPlan: Sendable {
         let time: Int = record.time
         record.databases = marked.filter { $0.mark?.removal == time }.map(\.object)
         for trashed in traces.volumes.removed.sorted(by: { $0.seconds > $1.seconds }) {
-            let isOfImage: Bool = ImageVolume.owner(of: trashed.name)?.hasPrefix("\(stack)_") == true
+            let isOfImage: Bool = traces.isName(ImageVolume.owner(of: trashed.name) ?? "", of: stack)
             let volume = RemovedStack.Volume(name: trashed.name, host: trashed.host, removed: trashed.seconds)
             let isKnown: Bool = record.volumes.contains { $0.isNamed(trashed.name, on: trashed.host) }
             guard isOfImage || declared.contains(trashed.name), !isKnown, !volume.exists(in: traces.volumes) else {

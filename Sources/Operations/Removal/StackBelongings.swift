@@ -78,14 +78,23 @@ struct StackBelongings: Sendable {
         }
     }
 
-    /// A stack's name has no underscore, so the prefix finds its image volumes, earlier volumes and restored copies.
+    /// Whether an undeclared volume is one of the stack's image volumes, earlier volumes or restored copies.
+    private func isOwn(undeclared volume: String) -> Bool {
+        let services: [String] = traces.services + (own?.services ?? []).map { "\(name)_\($0.name)" }
+        if let service = ImageVolume.owner(of: volume), services.contains(service) { return true }
+        // `shop_old` may never have been a stack, but only the beginning of a volume of `shop`.
+        let isKnown: Bool = own != nil || traces.isInHistory || !traces.services.isEmpty
+        let isPartOfOther: Bool = traces.otherStacks.contains { name.hasBytePrefix("\($0)_") }
+        return traces.isName(volume, of: name) && (isKnown || !isPartOfOther)
+    }
+
     private mutating func addVolumes() {
         let declared: [String] = own?.volumes.map(\.name) ?? []
         let external: [String] = own?.externalNames(.volume) ?? []
         for found in traces.volumes.volumes {
             var volume = RemovedStack.Volume(name: found.name, host: found.host)
             let isDeclared: Bool = declared.contains(found.name)
-            guard isDeclared || external.contains(found.name) || found.name.hasBytePrefix("\(name)_") else { continue }
+            guard isDeclared || external.contains(found.name) || isOwn(undeclared: found.name) else { continue }
             let other: Stack? = others.first { (stack: Stack) -> Bool in
                 let names: [String] = stack.volumes.map(\.name) + stack.externalNames(.volume)
                 return names.contains { $0 == found.name || (!isDeclared && found.name.hasBytePrefix("\($0)_")) }

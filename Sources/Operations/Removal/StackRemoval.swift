@@ -23,7 +23,6 @@ package struct StackRemoval: Workflow {
         let files: CheckResult = try workspace.check(secrets: secrets)
         guard files.faults.isEmpty, let estate = files.estate else { throw InvalidEstate(faults: files.faults) }
         let unknown = Failure.unknown("the estate has no stack", [name], among: estate.stacks.map(\.name))
-        // The name of a service or volume would match a part of another stack's volumes.
         guard Names.isStack(name) else { throw unknown }
         let hasEntry: Bool = EstateEntry(["stacks", name]).value(in: text) != nil
         guard hasEntry || estate.stack(named: name) == nil else {
@@ -61,6 +60,8 @@ package struct StackRemoval: Workflow {
             var found: StackTraces = try await traces(of: name, in: before.estate, hosts)
             try requireAllVolumes(found.volumes)
             found.isInHistory = standing.history.entries.contains { $0.part.stack == name }
+            let earlier: [String] = standing.history.entries.compactMap { $0.part.stack }
+            found.otherStacks.formUnion(earlier.filter { $0 != name })
             let own = try StackBelongings(of: name, text: text, files: files, secrets: secrets, traces: found, now: now)
             guard let all = own else { return nil }
             guard !all.removed.isEmpty else {

@@ -1,5 +1,6 @@
 import AgentAPI
 import EngineTypes
+import Escaping
 import Estate
 import Planning
 import Platform
@@ -19,6 +20,14 @@ struct StackTraces: Sendable {
     var otherUsers: [BackupItem: String] = [:]
     /// Whether a recent apply had the stack.
     var isInHistory = false
+    /// The names of the other stacks that are known.
+    var otherStacks: Set<String> = []
+
+    /// Whether a name begins with that of a stack, and not with the longer name of another one.
+    func isName(_ name: String, of stack: String) -> Bool {
+        let isOfOther: Bool = otherStacks.contains { $0.count > stack.count && name.hasBytePrefix("\($0)_") }
+        return name.hasBytePrefix("\(stack)_") && !isOfOther
+    }
 
     func entry(of object: DatabaseTrash.Object) -> DatabaseTrash.Entry? { databases.first { $0.object == object } }
 
@@ -31,11 +40,13 @@ extension Workflow {
             throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
         }
         var traces = StackTraces()
+        traces.otherStacks = Set(estate.stacks.map(\.name)).subtracting([stack])
         for service in try await SwarmManager(manager, of: hosts).services() {
             guard let owner = service.spec.labels?[Labels.stack] else { continue }
             if owner == stack {
                 traces.services.append(service.spec.name)
             } else {
+                traces.otherStacks.insert(owner)
                 for volume in service.trivetVolumes { traces.otherUsers[BackupItem(.volume, volume)] = owner }
             }
         }
