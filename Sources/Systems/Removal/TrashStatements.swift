@@ -5,9 +5,12 @@ enum TrashStatements {
     /// Prints `KIND IN_USE NAME COMMENT` for each object. Applications can write comments, so texts are hexadecimal.
     static func listing(_ engine: DatabaseTrash.Engine) -> String { engine == .mariadb ? mariaDB : postgres }
 
+    /// A grant on a column also has a row in `tables_priv`.
     private static let mariaDB = """
         SELECT CONCAT_WS(' ', 'database', EXISTS (SELECT 1 FROM information_schema.schema_privileges
-            WHERE BINARY schema_name = REPLACE(CAST(table_schema AS BINARY), CHAR(92), '')),
+            WHERE BINARY schema_name = REPLACE(CAST(table_schema AS BINARY), CHAR(92), ''))
+            OR EXISTS (SELECT 1 FROM mysql.tables_priv WHERE CAST(db AS BINARY) = CAST(schema_name AS BINARY))
+            OR EXISTS (SELECT 1 FROM mysql.procs_priv WHERE CAST(db AS BINARY) = CAST(schema_name AS BINARY)),
           HEX(schema_name), HEX(schema_comment)) FROM information_schema.schemata;
         SELECT CONCAT_WS(' ', 'user', 1, HEX(user)) FROM mysql.user WHERE host = '%';
 
@@ -15,7 +18,9 @@ enum TrashStatements {
 
     /// A dump contains the database's comment. A mark ends with the object ID, so that it does not count in a copy.
     private static let postgres = """
-        SELECT concat_ws(' ', 'database', (rolcanlogin AND rolname <> '\(PostgresNames.restoredOwner)')::int,
+        SELECT concat_ws(' ', 'database', ((r.rolcanlogin AND r.rolname <> '\(PostgresNames.restoredOwner)')
+            OR EXISTS (SELECT 1 FROM aclexplode(d.datacl) a JOIN pg_roles g ON g.oid = a.grantee
+              WHERE g.rolcanlogin AND NOT g.rolsuper AND g.rolname <> '\(PostgresNames.restoredOwner)'))::int,
           \(hex("datname")), \(hex("CASE WHEN note LIKE ('% ' || d.oid::text) THEN note END")))
         FROM pg_database d JOIN pg_roles r ON r.oid = datdba, shobj_description(d.oid, 'pg_database') AS note
         WHERE NOT pg_is_in_recovery();
