@@ -36,4 +36,22 @@ struct DatabaseTrashTests {
         #expect(next.contains("trivet remove forum --undo"))
         #expect(DatabaseTrash.obstacles(among: [DatabaseTrash.Entry(forum, mark: mark)], to: estate).isEmpty)
     }
+
+    @Test func `a plan needs the list of the trash only if it opens data that exists`() throws {
+        let text = "estate: tern\nhosts: { box: local }\ndatabase: { databases: { forum: { password: !secret db } } }\n"
+        let estate = try #require(EstateReader.read(text, file: "trivet.yaml").value)
+        func opens(_ ids: [String], _ change: Change, of engine: DatabaseTrash.Engine) -> Bool {
+            let steps: [Plan.Step] = ids.map { (id: String) -> Plan.Step in
+                let resource = ResourceID(kind: "step", name: id)
+                return Plan.Step(host: nil, system: SystemName("any"), resource: resource, change: change, stage: 0)
+            }
+            return DatabaseTrash.opensExistingData(steps, of: engine, in: estate)
+        }
+        let (create, update) = (Change(.create, "create"), Change(.change, "update"))
+        #expect(opens(["grant forum@%"], create, of: .mariadb))
+        #expect(!opens(["make-database forum", "grant forum@%"], create, of: .mariadb))
+        #expect(!opens(["restart box"], update, of: .mariadb))
+        #expect(opens(["role forum"], update, of: .postgres))
+        #expect(!opens(["role forum", "database forum"], create, of: .postgres))
+    }
 }

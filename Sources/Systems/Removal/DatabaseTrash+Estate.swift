@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -36,14 +37,34 @@ extension DatabaseTrash {
     /// Refuses a plan that would give the data of a removed stack to whoever has taken its name.
     package static func obstacles(to plan: Plan, of estate: Estate, _ hosts: any HostAccess) async -> [Failure] {
         var entries: [Entry] = []
+        var failures: [Failure] = []
         for engine in [Engine.mariadb, Engine.postgres] {
             let system: SystemName = engine == .mariadb ? DatabaseSystem.name : PostgresSystem.name
             // Nobody has access to the trash, so only a plan that changes users can lead there.
-            guard plan.steps.contains(where: { $0.system == system && $0.isClusterAction }) else { continue }
-            // A server that does not respond is new, or takes no new users either.
-            if let opened = try? await open(engine, of: estate, hosts) { entries += opened.entries }
+            let steps: [Plan.Step] = plan.steps.filter { $0.system == system && $0.isClusterAction }
+            guard !steps.isEmpty else { continue }
+            do {
+                let opened = try await open(engine, of: estate, hosts)
+                entries += opened.entries
+            } catch {
+                // A plan that sets a server up, or repairs it, must not need its response.
+                guard opensExistingData(steps, of: engine, in: estate) else { continue }
+                failures.append(Failure.of(error, while: "listing the databases"))
+            }
         }
-        return obstacles(among: entries, to: estate)
+        return failures + obstacles(among: entries, to: estate)
+    }
+
+    /// Whether an engine's steps may give a user access to a database that the server already has.
+    static func opensExistingData(_ steps: [Plan.Step], of engine: Engine, in estate: Estate) -> Bool {
+        guard engine == .mariadb else {
+            let changed: [String] = steps.filter { $0.change.action == .change }.map(\.resource.name)
+            return changed.contains { $0.hasBytePrefix("role ") || $0.hasBytePrefix("database ") }
+        }
+        let ids: [String] = steps.map(\.resource.name)
+        let names: [String] = estate.database?.databases.map(\.name) ?? []
+        let areAllNew: Bool = names.allSatisfy { ids.contains(DatabaseAction.content(.make(database: $0)).id) }
+        return !areAllNew && ids.contains { $0.hasBytePrefix("grant ") }
     }
 
     static func obstacles(among entries: [Entry], to estate: Estate) -> [Failure] {
