@@ -172,4 +172,32 @@ struct StackRemovalTests {
         let old = try #require(try Self.belongings(of: "forum_old", traces))
         #expect(old.record.volumes.map(\.name) == ["forum_old_data", "forum_old_web.data-49f653fe"])
     }
+
+    @Test func `a resumed removal spares the data with which another stack has been deployed since`() throws {
+        let estate = try #require(EstateReader.read(Self.text, file: "trivet.yaml").value)
+        var record = RemovedStack(stack: "old", time: 100)
+        record.volumes = ["old_data", "old_cache"].map { RemovedStack.Volume(name: $0, host: nil) }
+        let unused = DatabaseTrash.Object(.mariadb, "unused")
+        let owner = DatabaseTrash.Object(.mariadb, "old", isUser: true)
+        record.databases = [DatabaseTrash.Object(.mariadb, "old"), owner, unused]
+        var traces = Self.traces(volumes: ["old_data", "old_cache"], databases: ["old", "unused"])
+        traces.otherUsers[BackupItem(.database, "old")] = "site"
+        let spared: [String] = record.spare(volumes: ["old_data"], in: estate, traces: traces)
+        #expect(spared == ["the volume old_data", "the MariaDB database old", "the MariaDB user old"])
+        #expect(record.volumes.map(\.name) == ["old_cache"])
+        #expect(record.databases == [unused])
+    }
+
+    @Test func `a removal is unfinished while its data is in place, or its database server is silent`() {
+        var record = RemovedStack(stack: "forum", time: 100)
+        record.volumes = [RemovedStack.Volume(name: "forum_files", host: nil)]
+        record.databases = [Self.board]
+        let inPlace: StackTraces = Self.traces(volumes: ["forum_files"], databases: ["board"])
+        #expect(record.dataOutsideTrash(in: inPlace) == ["the volume forum_files", "the MariaDB database board"])
+        var traces = Self.traces(trash: [TrashName(name: "forum_files", seconds: 101)])
+        #expect(record.dataOutsideTrash(in: traces) == ["the MariaDB database board"])
+        let mark = DatabaseTrash.Mark(stack: "forum", removal: 100, until: 200)
+        traces.databases = [DatabaseTrash.Entry(Self.board, mark: mark, isInUse: false)]
+        #expect(record.dataOutsideTrash(in: traces).isEmpty)
+    }
 }

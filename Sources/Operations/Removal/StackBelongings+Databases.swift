@@ -46,7 +46,7 @@ extension StackBelongings {
     private func reason(toKeep database: DatabaseTrash.Object, of owner: Account, users: [Account]) -> String? {
         var sharers: [String] = users.flatMap { stacks(using: $0.secret) }
         if estate.stack(named: database.name) != nil { sharers.append(database.name) }
-        if let deployed = deployedUser(of: database) { sharers.append(deployed) }
+        if let deployed = traces.otherUser(of: database) { sharers.append(deployed) }
         if let other = sharers.first(where: { $0 != name }) { return "which the stack \(other) uses" }
         if let user = users.first(where: { $0.owned == nil && !stacks(using: $0.secret).contains(name) }) {
             return "to which the user \(user.name) has access"
@@ -54,16 +54,14 @@ extension StackBelongings {
         return database.name == name || stacks(using: owner.secret).contains(name) ? nil : "which it does not own"
     }
 
-    private func deployedUser(of database: DatabaseTrash.Object) -> String? {
-        traces.otherUsers[BackupItem(database.engine == .mariadb ? .database : .postgres, database.name)]
-    }
-
     /// Adds the database and the user with the stack's name, if they have already left the estate file.
     private mutating func addLeftovers(_ engine: DatabaseTrash.Engine) {
         let declared: [DatabaseTrash.Object] = DatabaseTrash.objects(in: estate)
         let (database, user) = (DatabaseTrash.Object(engine, name), DatabaseTrash.Object(engine, name, isUser: true))
         guard !declared.contains(database), traces.entry(of: database) != nil else { return }
-        if let other = deployedUser(of: database) { return kept.append("\(database), which the stack \(other) uses") }
+        if let other = traces.otherUser(of: database) {
+            return kept.append("\(database), which the stack \(other) uses")
+        }
         add(database: database, owner: declared.contains(user) ? nil : user)
     }
 

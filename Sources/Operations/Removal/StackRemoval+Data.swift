@@ -20,10 +20,10 @@ extension StackRemoval {
         }
         for token in before.tokens { try await UpdateClient(context: context, hosts: hosts).revoke(token: token) }
         var finished = record
-        let wanted: [String] = stacks.flatMap { $0.volumes.map(\.name) + $0.externalNames(.volume) }
-        let declared: [DatabaseTrash.Object] = DatabaseTrash.objects(in: estate)
-        finished.volumes.removeAll { wanted.contains($0.name) && $0.trashed(in: before.volumes) == nil }
-        finished.databases.removeAll { declared.contains($0) }
+        var wanted: [String] = stacks.flatMap { $0.volumes.map(\.name) + $0.externalNames(.volume) }
+        wanted += before.otherUsers.keys.filter { $0.kind == .volume }.map(\.name)
+        let spared: [String] = finished.spare(volumes: wanted, in: estate, traces: before)
+        for title in spared { say("stays: \(title), because its use has changed since the removal began") }
         for volume in finished.volumes where volume.exists(in: before.volumes) && !wanted.contains(volume.name) {
             try await moveToTrash(volume, on: hosts)
         }
@@ -35,16 +35,29 @@ extension StackRemoval {
         }
         let after: StackTraces = try await traces(of: name, in: estate, hosts)
         try requireAllVolumes(after.volumes)
+        let remaining: [String] = finished.dataOutsideTrash(in: after)
+        guard remaining.isEmpty else {
+            throw Failure(
+                .failed,
+                "the removal of \(name) has not finished, because this data is not in the trash",
+                words: remaining.joined(separator: "\n"),
+                next: "check `trivet status`, then run the same command again"
+            )
+        }
         var deadlines: [Int] = [until]
         for (index, volume) in finished.volumes.enumerated() {
-            guard let trashed = volume.trashed(in: after.volumes) else { continue }
+            guard let trashed = volume.trashed(in: after.volumes) else {
+                say("warning: \(volume.title) no longer exists, so --undo cannot bring it back")
+                continue
+            }
             finished.volumes[index].removed = trashed.seconds
             deadlines.append(Int(trashed.purged.timeIntervalSince1970))
         }
         for entry in after.databases where finished.databases.contains(entry.object) {
             deadlines.append(entry.mark?.until ?? until)
             guard !entry.isInTrash else { continue }
-            say("warning: \(entry.object) will not be deleted while a user has access to it: see `trivet db status`")
+            say("stays: \(entry.object), to which another user has access: see `trivet db status`")
+            say("  The hosts delete it only if that access ends before the time for --undo is over.")
         }
         finished.until = deadlines.min()
         return finished
@@ -64,5 +77,40 @@ extension StackRemoval {
         } late: { _ in
             throw refusal
         }
+    }
+}
+
+extension RemovedStack {
+    /// Takes the data out of the record that something else has come to use, or whose engine has left the estate.
+    ///
+    /// - Parameter wanted: the names of the volumes that other stacks use.
+    /// - Returns: the titles of that data.
+    mutating func spare(volumes wanted: [String], in estate: Estate, traces: StackTraces) -> [String] {
+        let declared: [DatabaseTrash.Object] = DatabaseTrash.objects(in: estate)
+        let deployed: [DatabaseTrash.Object] = databases.filter { !$0.isUser && traces.otherUser(of: $0) != nil }
+        let objects: [DatabaseTrash.Object] = databases.filter { (object: DatabaseTrash.Object) -> Bool in
+            let hasEngine: Bool = object.engine == .mariadb ? estate.database != nil : estate.postgres != nil
+            // The record does not say which user opens which database.
+            let mayBeNeeded: Bool = object.isUser && deployed.contains { $0.engine == object.engine }
+            let isUsed: Bool = deployed.contains(object) || mayBeNeeded
+            return !hasEngine || declared.contains(object) || (isUsed && traces.entry(of: object)?.mark == nil)
+        }
+        let used: [Volume] = volumes.filter { wanted.contains($0.name) && $0.trashed(in: traces.volumes) == nil }
+        volumes.removeAll { used.contains($0) }
+        databases.removeAll { objects.contains($0) }
+        return used.map(\.title) + objects.map(\.description)
+    }
+
+    /// Returns the titles of the data that is still in place, or whose server has not listed it.
+    func dataOutsideTrash(in traces: StackTraces) -> [String] {
+        let all: EstateVolumes = traces.volumes
+        let inPlace: [Volume] = volumes.filter { $0.exists(in: all) && $0.trashed(in: all) == nil }
+        let unmarked: [DatabaseTrash.Object] = databases.filter { (object: DatabaseTrash.Object) -> Bool in
+            // A server that has responded lists its own databases too. A standby of PostgreSQL lists nothing.
+            guard traces.databases.contains(where: { $0.object.engine == object.engine }) else { return true }
+            guard let entry = traces.entry(of: object) else { return false }
+            return object.isUser ? !entry.isInTrash : entry.mark == nil
+        }
+        return inPlace.map(\.title) + unmarked.map(\.description)
     }
 }

@@ -31,6 +31,10 @@ struct StackTraces: Sendable {
 
     func entry(of object: DatabaseTrash.Object) -> DatabaseTrash.Entry? { databases.first { $0.object == object } }
 
+    func otherUser(of database: DatabaseTrash.Object) -> String? {
+        otherUsers[BackupItem(database.engine == .mariadb ? .database : .postgres, database.name)]
+    }
+
     func trash(of object: DatabaseTrash.Object) -> DatabaseTrash? { trashes.first { $0.engine == object.engine } }
 }
 
