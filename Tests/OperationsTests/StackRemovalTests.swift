@@ -200,4 +200,20 @@ struct StackRemovalTests {
         traces.databases = [DatabaseTrash.Entry(Self.board, mark: mark, isInUse: false)]
         #expect(record.dataOutsideTrash(in: traces).isEmpty)
     }
+
+    @Test func `a second removal adds its leftovers to the first, unless it removes a new stack`() throws {
+        var first = RemovedStack(stack: "forum", time: 100, until: 900)
+        first.entries = [EstateEntry(["stacks", "forum"])]
+        first.databases = [Self.board]
+        var second = RemovedStack(stack: "forum", time: 200)
+        second.volumes = [RemovedStack.Volume(name: "forum_avatars", host: nil)]
+        second.databases = [Self.board]
+        let both = try #require(first.adding(leftovers: second))
+        #expect(both.time == 100 && both.until == nil)
+        #expect(both.entries == first.entries)
+        #expect(both.volumes == second.volumes)
+        #expect(both.databases == [Self.board])
+        second.entries = first.entries
+        #expect(first.adding(leftovers: second) == nil)
+    }
 }

@@ -63,6 +63,18 @@ struct RemovedStack: Sendable, Equatable, Codable {
         return records.sorted { $0.time < $1.time }
     }
 
+    /// Returns this record with the data that a later removal has found, so that one undo brings all of it back.
+    /// Returns nil if the later removal has entries of its own, or a volume of the same name.
+    func adding(leftovers later: RemovedStack) -> RemovedStack? {
+        let isReplaced: Bool = later.volumes.contains { new in volumes.contains { $0.isNamed(new.name, on: new.host) } }
+        guard !isExpired(now: later.time), later.entries.isEmpty, later.secrets.isEmpty, !isReplaced else { return nil }
+        var all = self
+        all.until = nil
+        all.volumes += later.volumes
+        all.databases += later.databases.filter { !databases.contains($0) }
+        return all
+    }
+
     /// Returns the stack's secrets under their own names.
     func savedSecrets(in store: [String: Secret]) -> [String: Secret] {
         secrets.reduce(into: [:]) { $0[$1] = store["\(key)/\($1)"] }

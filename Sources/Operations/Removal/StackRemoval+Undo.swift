@@ -42,6 +42,10 @@ extension StackRemoval {
         }
         let note = JournalNote(who: dialogue.operatorName, what: "trivet remove --undo", subject: name, detail: "")
         await self.record(note, among: estate.hosts)
+        guard try workspace.estate().stack(named: name) != nil else {
+            say("The data of \(name) is back, but this removal did not include the stack's entry.")
+            return say("next: add \(name) to \(workspace.file), then run `trivet apply`")
+        }
         say("\(name) is back, except for its deploy tokens")
         say("next: `trivet apply`")
     }

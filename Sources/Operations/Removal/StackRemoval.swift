@@ -44,9 +44,10 @@ package struct StackRemoval: Workflow {
             let what = "\(workspace.file) changed while waiting for your confirmation, so nothing was removed"
             throw Failure(.refused, what, next: "run the same command again")
         }
-        try await begin(belongings.record, keepDays: estate.storage.keepRemovedDays)
+        let record: RemovedStack = last?.adding(leftovers: belongings.record) ?? belongings.record
+        try await begin(record, keepDays: estate.storage.keepRemovedDays)
         try workspace.write(belongings.remainingText)
-        try await finish(belongings.record)
+        try await finish(record)
     }
 
     /// Lists what belongs to the stack, and throws if it could not be removed. Returns nil if there is nothing.
@@ -114,10 +115,10 @@ package struct StackRemoval: Workflow {
     private func begin(_ record: RemovedStack, keepDays: Int) async throws {
         try await workspace.store.update { (store: inout [String: Secret]) -> Void in
             for var older in RemovedStack.all(in: store) {
-                if older.isExpired(now: record.time) {
+                if older.isExpired(now: now) {
                     older.forget(in: &store)
                 } else if older.stack == record.stack, older.until == nil {
-                    older.until = record.time + keepDays * 86_400
+                    older.until = now + keepDays * 86_400
                     older.save(in: &store)
                 }
             }
