@@ -216,4 +216,11 @@ struct StackRemovalTests {
         second.entries = first.entries
         #expect(first.adding(leftovers: second) == nil)
     }
+
+    @Test func `the copies of a stack are listed with it`() throws {
+        var traces = Self.traces()
+        traces.copies = ["forum-copy"]
+        let all = try #require(try Self.belongings(traces))
+        #expect(all.removed.contains("the copy forum-copy, permanently"))
+    }
 }

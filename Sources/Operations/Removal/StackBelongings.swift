@@ -63,6 +63,7 @@ struct StackBelongings: Sendable {
         }
         removed += traces.services.sorted().map { "the service \($0)" }
         removed += traces.tokens.map { "the token \($0), permanently" }
+        removed += traces.copies.map { "the copy \($0), permanently" }
         guard let stack = own else { return }
         let built: [String] = (stack.builds ?? []).map { ImageReference($0.image).repository }.unique
         removed += built.map { "the builds of \($0), by the registry's cleanup within a week" }

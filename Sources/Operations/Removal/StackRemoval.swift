@@ -132,6 +132,9 @@ package struct StackRemoval: Workflow {
         let used: [String] = files.secretUses.map(\.name)
         try await workspace.store.update { record.deleteSecrets(from: &$0, except: used) }
         let saved: [String: Secret] = record.savedSecrets(in: try await workspace.store.load())
+        let client = CopyClient(context)
+        let copies: [CopyStatus] = try await client.all()
+        for copy in copies where copy.stack == name && copy.state != .ended { try await client.remove(copy) }
         let pending: Set<SystemName> = try await applier.run(record, savedSecrets: saved)
         let estate: Estate = try workspace.estate()
         let finished: RemovedStack = try await connections.withAll(estate.hosts) { hosts in

@@ -11,6 +11,8 @@ struct StackTraces: Sendable {
     /// The full names of the stack's services.
     var services: [String] = []
     var tokens: [String] = []
+    /// The names of the stack's copies.
+    var copies: [String] = []
     /// The volumes of all stacks.
     var volumes = EstateVolumes(engine: nil, volumes: [], removed: [])
     /// The databases and users of all stacks.
@@ -61,8 +63,10 @@ extension Workflow {
         let tokens: [DeployToken] = try await UpdateClient(context: context, hosts: hosts).tokens()
         traces.tokens = tokens.filter { $0.stack == stack }.map(\.name)
         traces.volumes = try await hosts.ask(VolumesAPI.estate)
-        // An engine that the file names may not have been applied yet.
         let status: EstateStatus = try await agents.certainStatus()
+        let copies: [CopyStatus] = status.hosts.flatMap { $0.copies ?? [] }
+        traces.copies = copies.filter { $0.stack == stack && $0.state != .ended }.map(\.name)
+        // An engine that the file names may not have been applied yet.
         var engines: [DatabaseTrash.Engine] = []
         if estate.database != nil, status.database != nil { engines.append(.mariadb) }
         if estate.postgres != nil, status.postgres != nil { engines.append(.postgres) }
