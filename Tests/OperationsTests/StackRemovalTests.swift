@@ -223,4 +223,33 @@ struct StackRemovalTests {
         let all = try #require(try Self.belongings(traces))
         #expect(all.removed.contains("the copy forum-copy, permanently"))
     }
+
+    @Test func `removed secrets are named to whoever removes an operator, until they expire`() throws {
+        let estate = try #require(EstateReader.read(Self.text, file: "trivet.yaml").value)
+        var record = RemovedStack(stack: "old", time: 100, until: 200)
+        record.secrets = ["old-key"]
+        var store: [String: Secret] = ["old-key": Secret("one")]
+        record.save(in: &store)
+        record.deleteSecrets(from: &store, except: [])
+        RemovedStack.forgetExpired(in: &store, now: 199)
+        let advice: String = OperatorRemoval.advice(after: "ada", in: estate, secretNames: store.keys.sorted())
+        #expect(advice.contains("after an undo: old-key\n"))
+        RemovedStack.forgetExpired(in: &store, now: 200)
+        #expect(store.isEmpty)
+    }
+
+    @Test func `an undo renews only the grants of the removed services, and only once`() throws {
+        var record = RemovedStack(stack: "forum", time: 100, until: 200)
+        record.serviceIDs = ["a", "b"]
+        var store: [String: Secret] = [:]
+        record.markUndone(in: &store, until: 300)
+        #expect(RemovedStack.all(in: store).isEmpty)
+        let former: [String] = RemovedStack.all(in: store, undone: true).flatMap(\.serviceIDs)
+        let limit = StackLimit(stacks: ["forum": StackLimit.Grant(services: ["a"], since: 7)], isReadOnly: true)
+        let renewed = try #require(limit.renewing("forum", from: former, to: ["c"]))
+        #expect(renewed.stacks["forum"] == StackLimit.Grant(services: ["c"], since: 7))
+        #expect(renewed.isReadOnly)
+        #expect(renewed.renewing("forum", from: former, to: ["d"]) == nil)
+        #expect(limit.renewing("forum", from: former, to: []) == nil)
+    }
 }

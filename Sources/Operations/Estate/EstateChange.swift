@@ -49,6 +49,8 @@ package struct EstateChange: Workflow {
     ///   - timeout: the seconds that a stack gets to become healthy.
     ///   - allowsRemovals: whether the plan may remove what other checkouts have added.
     package func apply(timeout: Int, allowsRemovals: Bool = false) async throws {
+        let followUp = RemovalFollowUp(context: context)
+        let undone: [RemovedStack] = try await followUp.forgetExpired()
         let first = try await workspace.intent(selection)
         let isAgreed = try await provisionServers(of: first.estate)
         let intent = try await completed(first)
@@ -70,6 +72,7 @@ package struct EstateChange: Workflow {
         if case .confirmed(let growth) = outcome {
             try await GrowthRunner(growth, in: context.agreed, timeout: timeout).run()
         }
+        await followUp.renewLimits(after: undone, in: intent.estate)
         workspace.report(intent.ingressWarnings)
         if case .applied(let waitingNote?) = outcome { return say(waitingNote) }
         guard selection.hasEstate, selection.has(StacksSystem.name) else { return }

@@ -1,4 +1,5 @@
 import AgentAPI
+import EngineTypes
 import Estate
 import Planning
 import Platform
@@ -54,6 +55,32 @@ package struct ConsoleUsersClient: Workflow {
                 return known.stacks != limit.stacks || known.isReadOnly != isReadOnly
             }
             return (link: link, unconfirmed: unconfirmed)
+        }
+    }
+
+    /// Moves the grants of a stack whose removal has been undone to its new services.
+    func renewGrants(of stack: String, formerly former: [String]) async throws {
+        let estate = try workspace.estate()
+        try await connections.withAll(estate.hosts) { (hosts: any OpenHosts) -> Void in
+            let changer = try await ServiceChanger.find(among: hosts, time: time) { _ in }
+            let services: [Docker.Service] = try await changer.services()
+            let present: [String] = services.filter { $0.spec.labels?[Labels.stack] == stack }.map(\.id)
+            let copies = await Self.read(from: hosts)
+            if copies.byHost.isEmpty, let failure = copies.failures.first { throw failure }
+            let users: ConsoleUsers = Self.merged(copies)
+            let limits: [String: StackLimit] = users.limits ?? [:]
+            for person in limits.keys.sorted() where users.isLimited(person) {
+                guard let limit = limits[person]?.renewing(stack, from: former, to: present) else { continue }
+                // The request sets the limit. Nobody gets to see its link.
+                let invitation = LimitedInvitation(person: person, limit: limit)
+                let _: String = try await hosts.ask(
+                    ConsoleAPI.inviteLimited,
+                    invitation,
+                    of: hosts.reachable,
+                    within: 15
+                )
+                say("\(person) can see \(stack) in the console again")
+            }
         }
     }
 

@@ -78,6 +78,8 @@ package struct OperatorRemoval: Workflow {
     /// Lists the credentials of this estate that a former operator could have copied, with the command for each.
     static func advice(after name: String, in estate: Estate, secretNames: [String]) -> String {
         let own = secretNames.filter { !$0.hasPrefix(SecretStore.ownPrefix) }
+        let saved: String = RemovedStack.savedNames(among: secretNames).joined(separator: ", ")
+        let ofRemoved: String = "revoke the secrets of removed stacks, and set them again after an undo: \(saved)"
         let steps: [(isNeeded: Bool, text: String)] = [
             (true, "trivet authority renew"),
             (estate.backup != nil, "trivet backup rotate, and remove the keys of their recovery sheet, which it lists"),
@@ -89,6 +91,7 @@ package struct OperatorRemoval: Workflow {
             (estate.network.isMesh, "trivet host rotate"),
             (estate.stacks.contains(where: \.takesReleases), "trivet token revoke, for each token that they have seen"),
             (!own.isEmpty, "trivet secret set, and then trivet apply, for each of \(own.joined(separator: ", "))"),
+            (!saved.isEmpty, ofRemoved),
             (true, "replace the Swarm's credentials, and look for other keys in the hosts' authorized_keys"),
             (!estate.network.adminRanges.isEmpty, "remove their address from `network.admin`, unless others use it"),
         ]

@@ -45,6 +45,10 @@ struct RemovedStack: Sendable, Equatable, Codable {
     var secrets: [String] = []
     var volumes: [Volume] = []
     var databases: [DatabaseTrash.Object] = []
+    /// The IDs of the stack's Swarm services, to which the limits of console users refer.
+    var serviceIDs: [String] = []
+    /// Whether the stack has been brought back. The record then has only the IDs.
+    var isUndone = false
 
     private var key: String { "\(Self.prefix)\(stack)/\(time)" }
 
@@ -54,13 +58,26 @@ struct RemovedStack: Sendable, Equatable, Codable {
     func isExpired(now: Int) -> Bool { (until ?? Int.max) <= now }
 
     /// Returns the records among the secrets, oldest first.
-    static func all(in store: [String: Secret]) -> [RemovedStack] {
+    static func all(in store: [String: Secret], undone: Bool = false) -> [RemovedStack] {
         let records: [RemovedStack] = store.compactMap { (name: String, value: Secret) -> RemovedStack? in
             guard name.hasBytePrefix(prefix) else { return nil }
             let record = try? JSONDecoder().decode(RemovedStack.self, from: Data(value.reveal().utf8))
             return record?.key == name ? record : nil
         }
-        return records.sorted { $0.time < $1.time }
+        return records.filter { $0.isUndone == undone }.sorted { $0.time < $1.time }
+    }
+
+    /// Deletes the records whose time is over, with their secrets.
+    static func forgetExpired(in store: inout [String: Secret], now: Int) {
+        let records: [RemovedStack] = all(in: store) + all(in: store, undone: true)
+        for record in records where record.isExpired(now: now) { record.forget(in: &store) }
+    }
+
+    /// Returns the original names of the removed stacks' secrets, among the names of all stored secrets.
+    static func savedNames(among names: [String]) -> [String] {
+        let keys: [String] = names.filter { $0.hasBytePrefix(prefix) }.map { $0.trimmingBytePrefix(prefix) }
+        let saved: [String] = keys.map { $0.splitBytes(at: "/").dropFirst(2).joined(separator: "/") }
+        return Set(saved).subtracting([""]).sorted()
     }
 
     /// Returns this record with the data that a later removal has found, so that one undo brings all of it back.
@@ -70,6 +87,7 @@ struct RemovedStack: Sendable, Equatable, Codable {
         guard !isExpired(now: later.time), later.entries.isEmpty, later.secrets.isEmpty, !isReplaced else { return nil }
         var all = self
         all.until = nil
+        all.serviceIDs += later.serviceIDs
         all.volumes += later.volumes
         all.databases += later.databases.filter { !databases.contains($0) }
         return all
@@ -91,6 +109,16 @@ struct RemovedStack: Sendable, Equatable, Codable {
         for (name, copy) in savedSecrets(in: store) where store[name] == copy && !used.contains(name) {
             store[name] = nil
         }
+    }
+
+    /// Replaces the record with one from which the next apply renews the limits of console users.
+    func markUndone(in store: inout [String: Secret], until: Int) {
+        forget(in: &store)
+        guard !serviceIDs.isEmpty else { return }
+        var rest = RemovedStack(stack: stack, time: time, until: until)
+        rest.serviceIDs = serviceIDs
+        rest.isUndone = true
+        rest.save(in: &store)
     }
 
     func forget(in store: inout [String: Secret]) {

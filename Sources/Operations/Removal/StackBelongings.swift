@@ -30,6 +30,7 @@ struct StackBelongings: Sendable {
         self.files = files
         self.traces = traces
         record = RemovedStack(stack: name, time: now, estateFile: text)
+        record.serviceIDs = traces.serviceIDs
         remainingText = text
         addServices()
         addVolumes()

@@ -38,7 +38,8 @@ extension StackRemoval {
             guard stored != nil else { return }
             try await workspace.store.update { $0.merge(saved) { present, _ in present } }
             try workspace.write(restored)
-            try await workspace.store.update { record.forget(in: &$0) }
+            let until: Int = now + estate.storage.keepRemovedDays * 86_400
+            try await workspace.store.update { record.markUndone(in: &$0, until: until) }
         }
         let note = JournalNote(who: dialogue.operatorName, what: "trivet remove --undo", subject: name, detail: "")
         await self.record(note, among: estate.hosts)

@@ -44,7 +44,11 @@ package struct StackRemoval: Workflow {
             let what = "\(workspace.file) changed while waiting for your confirmation, so nothing was removed"
             throw Failure(.refused, what, next: "run the same command again")
         }
-        let record: RemovedStack = last?.adding(leftovers: belongings.record) ?? belongings.record
+        var record: RemovedStack = last?.adding(leftovers: belongings.record) ?? belongings.record
+        // The limits of console users still have the earlier IDs if no apply has followed an undo.
+        for undone in RemovedStack.all(in: secrets, undone: true) where undone.stack == name {
+            record.serviceIDs += undone.serviceIDs
+        }
         try await begin(record, keepDays: estate.storage.keepRemovedDays)
         try workspace.write(belongings.remainingText)
         try await finish(record)
@@ -114,13 +118,13 @@ package struct StackRemoval: Workflow {
     /// Stores the record before anything changes, and drops the records and secrets of expired removals.
     private func begin(_ record: RemovedStack, keepDays: Int) async throws {
         try await workspace.store.update { (store: inout [String: Secret]) -> Void in
-            for var older in RemovedStack.all(in: store) {
-                if older.isExpired(now: now) {
-                    older.forget(in: &store)
-                } else if older.stack == record.stack, older.until == nil {
-                    older.until = now + keepDays * 86_400
-                    older.save(in: &store)
-                }
+            RemovedStack.forgetExpired(in: &store, now: now)
+            for undone in RemovedStack.all(in: store, undone: true) where undone.stack == record.stack {
+                undone.forget(in: &store)
+            }
+            for var older in RemovedStack.all(in: store) where older.stack == record.stack && older.until == nil {
+                older.until = now + keepDays * 86_400
+                older.save(in: &store)
             }
             record.save(in: &store)
         }

@@ -10,6 +10,8 @@ import Systems
 struct StackTraces: Sendable {
     /// The full names of the stack's services.
     var services: [String] = []
+    /// The IDs of the stack's services, if the estate has a console.
+    var serviceIDs: [String] = []
     var tokens: [String] = []
     /// The names of the stack's copies.
     var copies: [String] = []
@@ -51,6 +53,7 @@ extension Workflow {
             guard let owner = service.spec.labels?[Labels.stack] else { continue }
             if owner == stack {
                 traces.services.append(service.spec.name)
+                if estate.consoleName != nil { traces.serviceIDs.append(service.id) }
             } else {
                 traces.otherStacks.insert(owner)
                 for volume in service.trivetVolumes { traces.otherUsers[BackupItem(.volume, volume)] = owner }

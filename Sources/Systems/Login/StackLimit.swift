@@ -34,6 +34,20 @@ package struct StackLimit: Sendable, Equatable, Codable {
         return Set(granted.map(\.stack)).sorted()
     }
 
+    /// Returns the limit for a stack that has been brought back with new services, or nil if it needs no change.
+    ///
+    /// - Parameters:
+    ///   - former: the IDs of the stack's services before its removal.
+    ///   - present: their IDs now.
+    package func renewing(_ stack: String, from former: [String], to present: [String]) -> StackLimit? {
+        guard let granted = stacks[stack]?.services, granted.contains(where: { former.contains($0) }),
+            !present.isEmpty, !granted.contains(where: { present.contains($0) })
+        else { return nil }
+        var renewed = self
+        renewed.stacks[stack]?.services = present.sorted()
+        return renewed
+    }
+
     /// Lists the stacks, and marks those that have been removed since.
     ///
     /// - Parameter services: the estate's services, or nil if they are unknown.
