@@ -74,6 +74,22 @@ import Testing
         #expect(change?.caution?.contains("may migrate the stack's data") == true)
     }
 
+    @Test func `is not the only one to return with a removed stack, because a released image does too`() {
+        var service = Self.service("db")
+        service.isFollowed = true
+        service.takesReleases = true
+        let stack = Self.stack(service)
+        var released = PastImage(stack: "shop", service: "db", image: "db:7@sha256:seven")
+        released.declared = "db"
+        var observed = Self.observed([:])
+        observed.published[released.image] = "sha256:seven"
+        observed.past = [released]
+        #expect(stack.servicesToResolve(over: observed).map(\.lastImage) == [released.image])
+        #expect(stack.images(from: observed) == ["db": released.image])
+        observed.past = [PastImage(stack: "shop", service: "db", image: Self.old)]
+        #expect(stack.images(from: observed) == ["db": Self.new])
+    }
+
     @Test func `changes with its line, after a caution and a restore point if the stack has data`() {
         var stack = Self.stack(Self.service("db"))
         let observed = Self.observed(["db": "db:16@sha256:old"])

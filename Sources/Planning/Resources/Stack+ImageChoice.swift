@@ -11,10 +11,11 @@ extension Stack {
         }
     }
 
-    /// Returns the services that are not followed and need their registry, each with the image that it last ran.
+    /// Returns the services that need their registry for more than a followed tag, each with its last image.
     package func servicesToResolve(over observed: Observed) -> [Service] {
         services.compactMap { (service: Service) -> Service? in
-            guard !service.isFollowed, ImageReference(service.image).digest == nil else { return nil }
+            let needsHistory: Bool = !service.isFollowed || mayReturnToRelease(service, observed)
+            guard needsHistory, ImageReference(service.image).digest == nil else { return nil }
             var service = service
             service.lastImage = lastImage(of: service, observed)
             return (service.lastImage != nil || unchangedImage(of: service, observed) == nil) ? service : nil
@@ -123,12 +124,29 @@ extension Stack {
         if observed.service(named: member.name) == nil, let recovered = member.lastImage { return recovered }
         let service = lead(of: member)
         if observed.service(named: service.name) == nil, let recovered = service.lastImage { return recovered }
+        if mayReturnToRelease(service, observed) { return lastRelease(of: service, observed) }
         guard !service.isFollowed, unchangedImage(of: service, observed) == nil else { return nil }
         let matching: [PastImage] = (observed.past ?? []).filter { (past: PastImage) -> Bool in
             let image = ImageReference(past.image)
             return service.continues(image, declared: past.declared) && !observed.refuses(image.digest)
         }
         return (matching.first { $0.service == service.name } ?? matching.first)?.image
+    }
+
+    /// Whether a followed service may have run another tag than that of its line before the stack was removed.
+    private func mayReturnToRelease(_ service: Service, _ observed: Observed) -> Bool {
+        service.isFollowed && observed.services.isEmpty && (service.takesReleases == true || service.tags != nil)
+    }
+
+    /// Returns the image of that other tag, which the service would have kept without the removal.
+    private func lastRelease(of service: Service, _ observed: Observed) -> String? {
+        let own: [PastImage] = (observed.past ?? []).filter { $0.stack == name }
+        // The history has no entry for a job that shares its application's image.
+        let ofLine: PastImage? = own.first { $0.declared == service.image }
+        guard let last = own.first(where: { $0.service == service.name }) ?? ofLine else { return nil }
+        let image = ImageReference(last.image)
+        let isOtherTag: Bool = image.tag != ImageReference(service.image).tag
+        return isOtherTag && service.continues(image, declared: last.declared) ? last.image : nil
     }
 
     /// Returns the service whose image a job shares, because a migration must have the version of its application.
