@@ -136,6 +136,22 @@ import Testing
         #expect(try await fixture.control()["pulls"] == 0)
     }
 
+    @Test func `a refused login is not tried for tags, and a fixed image says that they are unknown`() async throws {
+        let fixture = try await Fixture(password: "wrong")
+        try await fixture.look()
+        let store = UpdateStore(docker: .patient(fixture.swarm.path), registry: nil, directory: fixture.directory)
+        let watch = RegistryPoller(store: store, own: nil, deadline: .seconds(60)) { _ in nil }
+        var unit = try await store.units()[0]
+        unit.isFixed = true
+        await watch.listTags(of: [unit], olderThan: .seconds(60))
+        let choice = UpdateChoice(memory: try await store.read(), now: Date(), zone: 0)
+        let plain = UpdateStatus(unit, choice, problem: await watch.problem(of: unit), progress: nil)
+        let status: UpdateStatus = await watch.addingTags(of: unit, to: plain)
+        #expect(status.state == .unchecked)
+        #expect(status.reason?.contains("rejected the login") == true)
+        #expect(try await fixture.control()["logins"] == 1)
+    }
+
     @Test func `the highest tag of a range is found over several pages`() async throws {
         let fixture = try await Fixture(tags: "1.x")
         try await fixture.control([

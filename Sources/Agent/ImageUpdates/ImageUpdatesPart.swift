@@ -104,8 +104,8 @@ struct ImageUpdatesPart: AgentPart {
         await watch.listTags(of: units, olderThan: age)
     }
 
-    /// - Parameter withFixed: whether to include the units that cannot be updated, but have newer tags or a
-    ///   deployment to roll back.
+    /// - Parameter withFixed: whether to include the units that cannot be updated, but have newer tags, a failed
+    ///   check of their tags, or a deployment to roll back.
     private func statuses(withFixed: Bool = true) async throws -> [UpdateStatus] {
         // The estate's status takes seconds, in which an update may begin. The record of updates is therefore read after
         // the services, because a new image without its record would look like a finished update.
@@ -120,7 +120,8 @@ struct ImageUpdatesPart: AgentPart {
             let problem = await watch.problem(of: unit)
             var status = UpdateStatus(unit, choice, problem: problem, progress: progress[unit.name])
             status = await watch.addingTags(of: unit, to: status)
-            if !unit.isFixed || status.last != nil || status.higherTag != nil { statuses.append(status) }
+            let hasTagNews: Bool = status.higherTag != nil || status.state == .unchecked
+            if !unit.isFixed || status.last != nil || hasTagNews { statuses.append(status) }
         }
         return statuses
     }

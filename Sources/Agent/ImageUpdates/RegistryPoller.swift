@@ -39,6 +39,10 @@ actor RegistryPoller {
     private var checks: [String: Duration] = [:]
     /// The last list of tags, with the same keys.
     private var listings: [String: TagListing] = [:]
+    /// The reason why a registry was not asked for its tags, by server.
+    private var tagObstacles: [String: String] = [:]
+    /// The logins that were rejected for a list of tags, by server. They may still be good for checking digests.
+    private var refusedTagLogins: [String: String] = [:]
 
     init(
         store: UpdateStore,
@@ -78,11 +82,13 @@ actor RegistryPoller {
 
     /// Lists the tags of each image that has a version number. A list of tags does not count as a pull.
     ///
-    /// - Parameter age: skips the images whose tags have been listed within this time.
+    /// - Parameter age: skips the images whose tags have been listed within this time. Zero also retries the logins
+    ///   that were rejected for a list.
     func listTags(of all: [UpdateUnit], olderThan age: Duration) async {
+        if age == .zero { refusedTagLogins = [:] }
         let units = all.filter { (unit: UpdateUnit) -> Bool in
             let image: ImageReference = unit.lead.origin
-            guard NewerTags.canExist(for: image), pauses[image.server] == nil else { return false }
+            guard NewerTags.canExist(for: image) else { return false }
             guard let last = listings[unit.name] else { return true }
             let hasMoved: Bool = last.tags != nil && last.tags?.after(image) == nil
             return hasMoved || isDue(unit, last: last.at, age: age)
@@ -104,7 +110,10 @@ actor RegistryPoller {
         if let newer = listing?.tags?.after(image), isFresh || !newer.isEmpty {
             status.note(newerTags: newer)
         } else {
-            status.note(tagProblem: listing?.problem ?? "newer tags have not been looked for; run `trivet update`")
+            let problem: String? = tagObstacles[image.server] ?? listing?.problem
+            // The digest of a fixed image is never checked, so its tags alone decide its state.
+            if unit.isFixed, problem != nil, status.state == .unknown { status.state = .current }
+            status.note(tagProblem: problem ?? "newer tags have not been looked for; run `trivet update`")
         }
         return status
     }
@@ -115,8 +124,24 @@ actor RegistryPoller {
         return time.now() - last >= age
     }
 
+    private func loginDigest(of server: String) -> String? {
+        store.logins[server].map { String(Digest.sha256("\($0.user):\($0.password)").prefix(8)) }
+    }
+
+    /// Returns the reason why a registry must not be asked now, or nil if it may be.
+    private func obstacle(toAsking server: String) async -> String? {
+        if let pause = pauses[server], time.now() < pause.until { return pause.words }
+        guard let login = loginDigest(of: server) else { return nil }
+        let memory: ImageUpdateState? = try? await store.read()
+        guard memory?.refusedLogins[server] == login || refusedTagLogins[server] == login else { return nil }
+        return RegistryBackoff(.loginRefused, of: server, after: nil, now: .zero).words
+    }
+
     /// Stops asking a registry that rejects the login, limits requests or keeps failing.
     private func listTags(of units: [UpdateUnit], on server: String) async {
+        let reason: String? = await obstacle(toAsking: server)
+        tagObstacles[server] = reason.map { "its tags cannot be listed: \($0)" }
+        guard reason == nil else { return }
         var failures = 0
         var problem: String?
         for unit in units {
@@ -131,6 +156,7 @@ actor RegistryPoller {
                     let failure: Registry.Failure = (error as? Registry.Failure) ?? .unreachable("\(error)")
                     let cause: String = RegistryBackoff(failure, of: server, after: nil, now: .zero).words
                     problem = "its tags cannot be listed: \(cause)"
+                    if failure == .loginRefused { refusedTagLogins[server] = loginDigest(of: server) }
                     switch failure {
                     case .missing: break
                     case .unreachable: failures += 1
@@ -185,7 +211,7 @@ actor RegistryPoller {
             for unit in units { problems[unit.name] = pause.words }
             return
         }
-        let login = store.logins[server].map { String(Digest.sha256("\($0.user):\($0.password)").prefix(8)) }
+        let login: String? = loginDigest(of: server)
         let memory = try await store.read()
         let wasRefused = login != nil && memory.refusedLogins[server] == login
         do {
