@@ -84,6 +84,20 @@ import Testing
         #expect(Self.sources().summary(of: "sit") == nil)
     }
 
+    @Test func `a failed backup is a problem of its stack`() throws {
+        var sources = Self.sources()
+        sources.volumes = EstateVolumes(engine: .directory, volumes: [], removed: [])
+        let database = BackupItem(.database, "blog")
+        let history = ReleaseHistory(stack: "site")
+        sources.details.stacks = ["site": StackRecord(databases: [database], mounts: [], history: history)]
+        let log: String = #"JOB 100 {"save":{"_0":"db/blog"}}"# + "\nEND 101 1"
+        let failed = try #require(BackupRecord(log: log, host: "a", isAlive: false))
+        let host = HostBackups(host: "a", offers: [database], records: [failed])
+        let settings = BackupSettings(BackupSpec(target: .directory("/mnt/nas")), estate: "x")
+        sources.backups = EstateBackups(hosts: [host], settings: settings)
+        #expect(sources.summary(of: "site")?.problems == ["db/blog: the last backup failed"])
+    }
+
     @Test func `a task that may be on a silent host is a problem`() {
         let silent = HostStatus.silent(name: "b", address: "10.0.0.2", problem: "timeout")
         let summary = Self.sources(hosts: [silent], replicas: 3).summary(of: "site")

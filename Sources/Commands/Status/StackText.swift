@@ -14,7 +14,8 @@ enum StackText {
         let state: String = stack.problems.isEmpty ? Paint.green(stack.state) : Paint.red("not healthy")
         var head: [String] = ["\(stack.name): \(state)"]
         head += stack.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
-        if !stack.problems.isEmpty { head.append("  next: trivet logs \(stack.name)") }
+        let next: String = stack.problems == stack.backupProblems ? "trivet backup" : "trivet logs \(stack.name)"
+        if !stack.problems.isEmpty { head.append("  next: \(next)") }
         if !isEstateWell { head.append("  \(Paint.yellow("!")) The estate has problems, which `trivet status` lists.") }
         let volumes: [[String]]? = stack.volumes?.map { [$0.name, size($0.size)] }
         let databases: [[String]]? = stack.databases?.map { [$0.name, $0.engine, size($0.size)] }

@@ -78,6 +78,8 @@ package struct StackSources: Sendable {
         if known.count == sizes.count { summary.usage.disk = known.reduce(0, +) }
         let data: [BackupItem] = record.databases + mounted.map { BackupItem(.volume, $0.name) }
         summary.backups = backups?.states(of: data.unique) { record.has($0, services: services) }
+        let ofBackups: [String] = summary.backupProblems
+        summary.problems += ofBackups
     }
 
     private func database(_ item: BackupItem) -> StackSummary.Database {

@@ -51,6 +51,14 @@ package struct StackSummary: Sendable, Equatable, Codable {
     /// The room that the whole estate has left.
     package var spareMemory: SpareMemory?
 
+    /// The problems that concern the stack's scheduled backups.
+    package var backupProblems: [String] {
+        (backups ?? []).compactMap { (backup: Backup) -> String? in
+            guard backup.isScheduled, let problem = backup.problem else { return nil }
+            return "\(backup.item.rawValue): \(problem)"
+        }
+    }
+
     /// Whether all services have been paused or scaled to zero.
     package var isStopped: Bool { services.allSatisfy { $0.desired == 0 } }
 
