@@ -81,13 +81,13 @@ struct RemovedStack: Sendable, Equatable, Codable {
     }
 
     /// Returns this record with the data that a later removal has found, so that one undo brings all of it back.
-    /// Returns nil if the later removal has entries of its own, or a volume of the same name.
+    /// Returns nil if the later removal has more than data, or a volume of the same name.
     func adding(leftovers later: RemovedStack) -> RemovedStack? {
         let isReplaced: Bool = later.volumes.contains { new in volumes.contains { $0.isNamed(new.name, on: new.host) } }
-        guard !isExpired(now: later.time), later.entries.isEmpty, later.secrets.isEmpty, !isReplaced else { return nil }
+        let isOnlyData: Bool = later.entries.isEmpty && later.secrets.isEmpty && later.serviceIDs.isEmpty
+        guard !isExpired(now: later.time), isOnlyData, !isReplaced else { return nil }
         var all = self
         all.until = nil
-        all.serviceIDs += later.serviceIDs
         all.volumes += later.volumes
         all.databases += later.databases.filter { !databases.contains($0) }
         return all
