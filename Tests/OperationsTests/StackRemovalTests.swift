@@ -159,4 +159,97 @@ struct StackRemovalTests {
         #expect(plan.volumes.map(\.name) == ["forum_files"])
         #expect(plan.databases == [Self.board])
     }
+
+    @Test func `an undeclared volume belongs to the stack with the longest matching name`() throws {
+        var traces = Self.traces(volumes: ["forum_cache", "forum_old_data", "forum_old_web.data-49f653fe"])
+        traces.otherStacks = ["forum_old"]
+        let all = try #require(try Self.belongings(traces))
+        #expect(all.record.volumes.map(\.name) == ["forum_cache"])
+        traces.otherStacks = ["forum"]
+        let unknown: StackBelongings? = try Self.belongings(of: "forum_old", traces)
+        #expect(unknown?.name == nil)
+        traces.isInHistory = true
+        let old = try #require(try Self.belongings(of: "forum_old", traces))
+        #expect(old.record.volumes.map(\.name) == ["forum_old_data", "forum_old_web.data-49f653fe"])
+    }
+
+    @Test func `a resumed removal spares the data with which another stack has been deployed since`() throws {
+        let estate = try #require(EstateReader.read(Self.text, file: "trivet.yaml").value)
+        var record = RemovedStack(stack: "old", time: 100)
+        record.volumes = ["old_data", "old_cache"].map { RemovedStack.Volume(name: $0, host: nil) }
+        let unused = DatabaseTrash.Object(.mariadb, "unused")
+        let owner = DatabaseTrash.Object(.mariadb, "old", isUser: true)
+        record.databases = [DatabaseTrash.Object(.mariadb, "old"), owner, unused]
+        var traces = Self.traces(volumes: ["old_data", "old_cache"], databases: ["old", "unused"])
+        traces.otherUsers[BackupItem(.database, "old")] = "site"
+        let spared: [String] = record.spare(volumes: ["old_data"], in: estate, traces: traces)
+        #expect(spared == ["the volume old_data", "the MariaDB database old", "the MariaDB user old"])
+        #expect(record.volumes.map(\.name) == ["old_cache"])
+        #expect(record.databases == [unused])
+    }
+
+    @Test func `a removal is unfinished while its data is in place, or its database server is silent`() {
+        var record = RemovedStack(stack: "forum", time: 100)
+        record.volumes = [RemovedStack.Volume(name: "forum_files", host: nil)]
+        record.databases = [Self.board]
+        let inPlace: StackTraces = Self.traces(volumes: ["forum_files"], databases: ["board"])
+        #expect(record.dataOutsideTrash(in: inPlace) == ["the volume forum_files", "the MariaDB database board"])
+        var traces = Self.traces(trash: [TrashName(name: "forum_files", seconds: 101)])
+        #expect(record.dataOutsideTrash(in: traces) == ["the MariaDB database board"])
+        let mark = DatabaseTrash.Mark(stack: "forum", removal: 100, until: 200)
+        traces.databases = [DatabaseTrash.Entry(Self.board, mark: mark, isInUse: false)]
+        #expect(record.dataOutsideTrash(in: traces).isEmpty)
+    }
+
+    @Test func `a second removal adds its leftovers to the first, unless it removes a new stack`() throws {
+        var first = RemovedStack(stack: "forum", time: 100, until: 900)
+        first.entries = [EstateEntry(["stacks", "forum"])]
+        first.databases = [Self.board]
+        var second = RemovedStack(stack: "forum", time: 200)
+        second.volumes = [RemovedStack.Volume(name: "forum_avatars", host: nil)]
+        second.databases = [Self.board]
+        let both = try #require(first.adding(leftovers: second))
+        #expect(both.time == 100 && both.until == nil)
+        #expect(both.entries == first.entries)
+        #expect(both.volumes == second.volumes)
+        #expect(both.databases == [Self.board])
+        second.entries = first.entries
+        #expect(first.adding(leftovers: second) == nil)
+    }
+
+    @Test func `the copies of a stack are listed with it`() throws {
+        var traces = Self.traces()
+        traces.copies = ["forum-copy"]
+        let all = try #require(try Self.belongings(traces))
+        #expect(all.removed.contains("the copy forum-copy, permanently"))
+    }
+
+    @Test func `removed secrets are named to whoever removes an operator, until they expire`() throws {
+        let estate = try #require(EstateReader.read(Self.text, file: "trivet.yaml").value)
+        var record = RemovedStack(stack: "old", time: 100, until: 200)
+        record.secrets = ["old-key"]
+        var store: [String: Secret] = ["old-key": Secret("one")]
+        record.save(in: &store)
+        record.deleteSecrets(from: &store, except: [])
+        RemovedStack.forgetExpired(in: &store, now: 199)
+        let advice: String = OperatorRemoval.advice(after: "ada", in: estate, secretNames: store.keys.sorted())
+        #expect(advice.contains("after an undo: old-key\n"))
+        RemovedStack.forgetExpired(in: &store, now: 200)
+        #expect(store.isEmpty)
+    }
+
+    @Test func `an undo renews only the grants of the removed services, and only once`() throws {
+        var record = RemovedStack(stack: "forum", time: 100, until: 200)
+        record.serviceIDs = ["a", "b"]
+        var store: [String: Secret] = [:]
+        record.markUndone(in: &store, until: 300)
+        #expect(RemovedStack.all(in: store).isEmpty)
+        let former: [String] = RemovedStack.all(in: store, undone: true).flatMap(\.serviceIDs)
+        let limit = StackLimit(stacks: ["forum": StackLimit.Grant(services: ["a"], since: 7)], isReadOnly: true)
+        let renewed = try #require(limit.renewing("forum", from: former, to: ["c"]))
+        #expect(renewed.stacks["forum"] == StackLimit.Grant(services: ["c"], since: 7))
+        #expect(renewed.isReadOnly)
+        #expect(renewed.renewing("forum", from: former, to: ["d"]) == nil)
+        #expect(limit.renewing("forum", from: former, to: []) == nil)
+    }
 }

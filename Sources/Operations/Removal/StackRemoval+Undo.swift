@@ -38,10 +38,15 @@ extension StackRemoval {
             guard stored != nil else { return }
             try await workspace.store.update { $0.merge(saved) { present, _ in present } }
             try workspace.write(restored)
-            try await workspace.store.update { record.forget(in: &$0) }
+            let until: Int = now + estate.storage.keepRemovedDays * 86_400
+            try await workspace.store.update { record.markUndone(in: &$0, until: until) }
         }
         let note = JournalNote(who: dialogue.operatorName, what: "trivet remove --undo", subject: name, detail: "")
         await self.record(note, among: estate.hosts)
+        guard try workspace.estate().stack(named: name) != nil else {
+            say("The data of \(name) is back, but this removal did not include the stack's entry.")
+            return say("next: add \(name) to \(workspace.file), then run `trivet apply`")
+        }
         say("\(name) is back, except for its deploy tokens")
         say("next: `trivet apply`")
     }

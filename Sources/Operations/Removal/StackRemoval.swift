@@ -23,7 +23,6 @@ package struct StackRemoval: Workflow {
         let files: CheckResult = try workspace.check(secrets: secrets)
         guard files.faults.isEmpty, let estate = files.estate else { throw InvalidEstate(faults: files.faults) }
         let unknown = Failure.unknown("the estate has no stack", [name], among: estate.stacks.map(\.name))
-        // The name of a service or volume would match a part of another stack's volumes.
         guard Names.isStack(name) else { throw unknown }
         let hasEntry: Bool = EstateEntry(["stacks", name]).value(in: text) != nil
         guard hasEntry || estate.stack(named: name) == nil else {
@@ -45,9 +44,14 @@ package struct StackRemoval: Workflow {
             let what = "\(workspace.file) changed while waiting for your confirmation, so nothing was removed"
             throw Failure(.refused, what, next: "run the same command again")
         }
-        try await begin(belongings.record, keepDays: estate.storage.keepRemovedDays)
+        var record: RemovedStack = last?.adding(leftovers: belongings.record) ?? belongings.record
+        // The limits of console users still have the earlier IDs if no apply has followed an undo.
+        for undone in RemovedStack.all(in: secrets, undone: true) where undone.stack == name {
+            record.serviceIDs += undone.serviceIDs
+        }
+        try await begin(record, keepDays: estate.storage.keepRemovedDays)
         try workspace.write(belongings.remainingText)
-        try await finish(belongings.record)
+        try await finish(record)
     }
 
     /// Lists what belongs to the stack, and throws if it could not be removed. Returns nil if there is nothing.
@@ -61,6 +65,8 @@ package struct StackRemoval: Workflow {
             var found: StackTraces = try await traces(of: name, in: before.estate, hosts)
             try requireAllVolumes(found.volumes)
             found.isInHistory = standing.history.entries.contains { $0.part.stack == name }
+            let earlier: [String] = standing.history.entries.compactMap { $0.part.stack }
+            found.otherStacks.formUnion(earlier.filter { $0 != name })
             let own = try StackBelongings(of: name, text: text, files: files, secrets: secrets, traces: found, now: now)
             guard let all = own else { return nil }
             guard !all.removed.isEmpty else {
@@ -112,13 +118,13 @@ package struct StackRemoval: Workflow {
     /// Stores the record before anything changes, and drops the records and secrets of expired removals.
     private func begin(_ record: RemovedStack, keepDays: Int) async throws {
         try await workspace.store.update { (store: inout [String: Secret]) -> Void in
-            for var older in RemovedStack.all(in: store) {
-                if older.isExpired(now: record.time) {
-                    older.forget(in: &store)
-                } else if older.stack == record.stack, older.until == nil {
-                    older.until = record.time + keepDays * 86_400
-                    older.save(in: &store)
-                }
+            RemovedStack.forgetExpired(in: &store, now: now)
+            for undone in RemovedStack.all(in: store, undone: true) where undone.stack == record.stack {
+                undone.forget(in: &store)
+            }
+            for var older in RemovedStack.all(in: store) where older.stack == record.stack && older.until == nil {
+                older.until = now + keepDays * 86_400
+                older.save(in: &store)
             }
             record.save(in: &store)
         }
@@ -130,6 +136,9 @@ package struct StackRemoval: Workflow {
         let used: [String] = files.secretUses.map(\.name)
         try await workspace.store.update { record.deleteSecrets(from: &$0, except: used) }
         let saved: [String: Secret] = record.savedSecrets(in: try await workspace.store.load())
+        let client = CopyClient(context)
+        let copies: [CopyStatus] = try await client.all()
+        for copy in copies where copy.stack == name && copy.state != .ended { try await client.remove(copy) }
         let pending: Set<SystemName> = try await applier.run(record, savedSecrets: saved)
         let estate: Estate = try workspace.estate()
         let finished: RemovedStack = try await connections.withAll(estate.hosts) { hosts in

@@ -1,5 +1,6 @@
 import AgentAPI
 import EngineTypes
+import Escaping
 import Estate
 import Planning
 import Platform
@@ -9,7 +10,11 @@ import Systems
 struct StackTraces: Sendable {
     /// The full names of the stack's services.
     var services: [String] = []
+    /// The IDs of the stack's services, if the estate has a console.
+    var serviceIDs: [String] = []
     var tokens: [String] = []
+    /// The names of the stack's copies.
+    var copies: [String] = []
     /// The volumes of all stacks.
     var volumes = EstateVolumes(engine: nil, volumes: [], removed: [])
     /// The databases and users of all stacks.
@@ -19,8 +24,20 @@ struct StackTraces: Sendable {
     var otherUsers: [BackupItem: String] = [:]
     /// Whether a recent apply had the stack.
     var isInHistory = false
+    /// The names of the other stacks that are known.
+    var otherStacks: Set<String> = []
+
+    /// Whether a name begins with that of a stack, and not with the longer name of another one.
+    func isName(_ name: String, of stack: String) -> Bool {
+        let isOfOther: Bool = otherStacks.contains { $0.count > stack.count && name.hasBytePrefix("\($0)_") }
+        return name.hasBytePrefix("\(stack)_") && !isOfOther
+    }
 
     func entry(of object: DatabaseTrash.Object) -> DatabaseTrash.Entry? { databases.first { $0.object == object } }
+
+    func otherUser(of database: DatabaseTrash.Object) -> String? {
+        otherUsers[BackupItem(database.engine == .mariadb ? .database : .postgres, database.name)]
+    }
 
     func trash(of object: DatabaseTrash.Object) -> DatabaseTrash? { trashes.first { $0.engine == object.engine } }
 }
@@ -31,11 +48,14 @@ extension Workflow {
             throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
         }
         var traces = StackTraces()
+        traces.otherStacks = Set(estate.stacks.map(\.name)).subtracting([stack])
         for service in try await SwarmManager(manager, of: hosts).services() {
             guard let owner = service.spec.labels?[Labels.stack] else { continue }
             if owner == stack {
                 traces.services.append(service.spec.name)
+                if estate.consoleName != nil { traces.serviceIDs.append(service.id) }
             } else {
+                traces.otherStacks.insert(owner)
                 for volume in service.trivetVolumes { traces.otherUsers[BackupItem(.volume, volume)] = owner }
             }
         }
@@ -46,8 +66,10 @@ extension Workflow {
         let tokens: [DeployToken] = try await UpdateClient(context: context, hosts: hosts).tokens()
         traces.tokens = tokens.filter { $0.stack == stack }.map(\.name)
         traces.volumes = try await hosts.ask(VolumesAPI.estate)
-        // An engine that the file names may not have been applied yet.
         let status: EstateStatus = try await agents.certainStatus()
+        let copies: [CopyStatus] = status.hosts.flatMap { $0.copies ?? [] }
+        traces.copies = copies.filter { $0.stack == stack && $0.state != .ended }.map(\.name)
+        // An engine that the file names may not have been applied yet.
         var engines: [DatabaseTrash.Engine] = []
         if estate.database != nil, status.database != nil { engines.append(.mariadb) }
         if estate.postgres != nil, status.postgres != nil { engines.append(.postgres) }
