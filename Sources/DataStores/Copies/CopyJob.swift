@@ -56,17 +56,26 @@ private final class CopyLife: Sendable {
             }
         }
         do {
-            try await untilTerminated(throwing: Stopped()) { [self] in
-                try await CopyRun(copy, docker: docker, log: log).with { [self] stage in
-                    try await start(stage)
-                    if copy.purpose == .copy { try await keep(stage) }
-                }
-            }
+            try await untilTerminated(throwing: Stopped()) { [self] in try await live(log: log) }
         } catch is Stopped {
         } catch {
             note { $0.problem = $0.problem ?? explanation(of: error) }
         }
         note { ($0.state, $0.activity) = (.ended, nil) }
+    }
+
+    private func live(log: JobLog) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { [self] in try await CopyWatchdog(copy: copy, paths: CopyPaths(copy.name)).run() }
+            group.addTask { [self] in
+                try await CopyRun(copy, docker: docker, log: log).with { stage in
+                    try await self.start(stage)
+                    if self.copy.purpose == .copy { try await self.keep(stage) }
+                }
+            }
+            try await group.next()
+            group.cancelAll()
+        }
     }
 
     private func explanation(of error: any Error) -> String {

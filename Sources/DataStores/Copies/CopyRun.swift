@@ -46,21 +46,14 @@ package struct CopyRun: Sendable {
     }
 
     /// Runs `body` with the copy's network and data, and then removes the copy.
-    package func with(_ body: @escaping @Sendable (Stage) async throws -> Void) async throws {
+    package func with(_ body: (Stage) async throws -> Void) async throws {
         let lock = try await FileLock.awaiting(paths.lock)
         defer { lock.release() }
         let removal = CopyRemoval(paths, docker: docker)
         try await removal.run()
         // The database servers' users must be able to reach their directories.
         try HostFile.makeDirectory(paths.directory, mode: 0o755)
-        let outcome = await Result.of {
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { try await build(body) }
-                group.addTask { try await CopyWatchdog(copy: copy, paths: paths).run() }
-                try await group.next()
-                group.cancelAll()
-            }
-        }
+        let outcome = await Result.of { try await build(body) }
         // An unstructured task does not inherit the cancellation.
         let removed = await Task { try await removal.run() }.result
         try outcome.get()
