@@ -67,7 +67,7 @@ extension EndToEnd.Copies {
         try await lab.succeed("exec", "blog_web", "--", "cat", "\(Self.uploads)/note").says("live")
 
         let places = try [
-            "10.77.255.1:80", "\(lab.host(host).address):3307", "\(lab.host(host).address):80", "\(lab.internet):53",
+            "10.77.255.1:80", "\(lab.host(host).private):3307", "\(lab.host(host).private):80", "\(lab.internet):53",
         ]
         let probe =
             #"foreach (array_slice($argv, 1) as $place) echo @fsockopen($place, -1, $n, $m, 2) ? "open\n" : "closed\n";"#

@@ -88,8 +88,8 @@ private struct RedmineDrill {
             var written = 0
             while (try? await Task.sleep(for: .seconds(1))) != nil {
                 // A request must not be cancelled, because its issue would then exist without being counted.
-                try await Task {
-                    try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#)
+                _ = try await Task {
+ try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#)
                 }.value
                 written += 1
             }

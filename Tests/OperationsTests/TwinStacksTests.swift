@@ -6,7 +6,7 @@ import Trust
 import Workspace
 
 @Suite struct TwinStacksTests {
-    private func refusals(second: String, image: String, new: Set<String> = ["staging"]) async throws -> [Failure] {
+    private func refusals(second: String, image: String, new: Set<String> = ["staging"], isAlone: Bool = false) async throws -> [Failure] {
         let estate = """
             database:
               databases: { forum: { password: !secret forum } }
@@ -24,7 +24,9 @@ import Workspace
             files: ["forum.yaml": compose("redmine:5"), "staging.yaml": compose(image)]
         )
         for name in ["forum", "helper"] { try await bench.workspace.store.set(name, Secret("a-password-of-\(name)")) }
-        return TwinStacks.refusals(ofNew: new, in: try await bench.workspace.intent())
+        var design = try await bench.workspace.intent()
+        if isAlone { design.otherStacks = [design.stacks.removeFirst()] }
+        return TwinStacks.refusals(ofNew: new, in: design)
     }
 
     @Test func `a new stack with another's program and password is refused, and pointed to a copy`() async throws {
@@ -35,6 +37,7 @@ import Workspace
             ]
         )
         #expect(found.first?.next?.contains("trivet copy forum") == true)
+        #expect(try await refusals(second: "forum", image: "redmine:6", isAlone: true).count == 1)
     }
 
     @Test func `a database may be shared by another program, by a user of its own, and by stacks that already run`()

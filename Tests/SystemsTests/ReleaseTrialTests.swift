@@ -124,7 +124,11 @@ import Testing
         let seen = ReleaseTrial.Observation(services: [held], tasks: [try Bench.task("2", "running")])
         let first = trial.step(release, seen, at: 1, finding: works ? .init() : Self.broken)
         #expect(works ? first == .lift(["site_web"]) : first.isWaiting)
-        if !works { #expect(trial.step(release, seen, at: 31, finding: Self.broken).fault != nil) }
+        guard !works else { return }
+        #expect(trial.step(release, seen, at: 31, finding: Self.broken).fault != nil)
+        // The visitors stay away from the broken replica until the release has been undone.
+        release.phase = .returning
+        #expect(ReleaseTrial(release, now: .zero).heldServices(in: seen).isEmpty)
     }
 
     @Test(arguments: [

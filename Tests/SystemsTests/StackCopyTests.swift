@@ -81,6 +81,8 @@ private func shopCopy() -> StackCopy {
         (#"{"url":"https:\/\/api.example\/v1"}"#, #"{"url":"http:\/\/api.example~:81\/v1"}"#),
         ("?next=https%3A%2F%2Fshop.example%2F", "?next=http%3A%2F%2Fshop.example~%3A81%2F"),
         ("wss://ann.users.example //shop.example", "ws://ann.users.example~:81 //shop.example~:81"),
+        (#"https:\u002F\u002Fshop.example"#, #"http:\u002F\u002Fshop.example~:81"#),
+        ("https:&#x2F;&#x2F;shop.example", "http:&#x2F;&#x2F;shop.example~:81"),
         ("host = 'shop.example'", "host = 'shop.example~:81'"),
     ])
     func `every spelling of a live address leads to the copy`(page: String, expected: String) {
@@ -123,6 +125,18 @@ private func shopCopy() -> StackCopy {
         #expect(
             startup.judge(tasks: try Self.tasks("running"), pages: Self.page(200), elapsed: .seconds(901)) == .works
         )
+    }
+
+    @Test func `a worker must keep one task for a while, although the pages respond`() throws {
+        var startup = CopyStartup(hasDependencies: true)
+        func judge(_ worker: [String: [Docker.Task]], at seconds: Int) throws -> CopyStartup.Verdict {
+            var tasks = try Self.tasks("running")
+            tasks["shop_worker"] = worker["shop_web"]
+            return startup.judge(tasks: tasks, pages: Self.page(200), elapsed: .seconds(seconds))
+        }
+        #expect(try judge(Self.tasks("running"), at: 1) != .works)
+        #expect(try judge(Self.tasks("complete", "running"), at: 12) != .works)
+        #expect(try judge(Self.tasks("complete", "running"), at: 22) == .works)
     }
 
     @Test func `a lasting server error fails the start`() throws {

@@ -47,7 +47,9 @@ import Testing
         memory.announce(UpdateCandidate(unit: units[0], offer: offer), caution: nil, now: Self.midnight)
         memory.offers["forum_web"]?.trial = UpdateTrial(host: "a", began: Self.midnight)
         var status = CopyStatus(StackCopy(of: "forum", for: .trial, on: "a", at: Self.midnight))
-        (status.seconds, status.routes) = (40, ["forum.example"])
+        (status.seconds, status.pages) = (40, [.init(route: "forum.example", service: "forum_web", status: 404)])
+        #expect(status.trialResult.hasSuffix("but forum.example responds with 404"))
+        status.pages[0].status = 200
         memory.endTrial(of: "forum_web", result: status.trialResult, caution: nil, now: Self.midnight + 3 * 3600)
         #expect(
             memory.due(now: Self.midnight + 7 * 3600, zone: 0).map(\.text) == [
