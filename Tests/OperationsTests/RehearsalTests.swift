@@ -209,7 +209,11 @@ import Testing
 
     @Test func `a rehearsal that fails removes its copy`() async throws {
         let scratch = try ScratchDirectory()
-        let docker = StubServer { _ in .json(#"{"message": "broken"}"#, status: 500) }
+        let docker = StubServer { request in
+            request.target == "/version"
+                ? .json(#"{"Version":"26","ApiVersion":"1.45","MinAPIVersion":"1.24"}"#)
+                : .json(#"{"message": "broken"}"#, status: 500)
+        }
         defer { docker.stop() }
         var run = CopyRun(
             context { _ in CommandResult(status: 0) }.rehearsedCopy,

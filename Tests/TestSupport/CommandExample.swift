@@ -255,6 +255,10 @@ package struct CommandExample: Sendable {
             test: "a rotation ends the old access to the backups, and the hosts and the sheet keep theirs",
             lines: ["backup rotate --yes"]
         ),
+        Self(
+            test: "a limited user tries every address of the console, and finds no other stack",
+            lines: ["console --add NAME --stack NAME"]
+        ),
         Self(test: "a new key for logins ends an invitation on every host", lines: ["console --rotate-key --yes"]),
         Self(
             test: "a completely lost estate is restored from its recovery sheet",

@@ -24,7 +24,7 @@ package enum AutomaticSnapshots {
     /// It is half a minute short of 15, because the agent looks twice a minute.
     private static let interval = 870.0
     /// How many of the newest snapshots stay, and for how many hours and days the last one does.
-    private static let kept: [(period: Double, count: Int)] = [(1, 17), (3600, 24), (86_400, 8)]
+    private static let kept: [(period: Double, count: Int)] = [(1, 17), (3600, 24), (86_400, 9)]
     /// The snapshots that stay while space is tight. They cover the last hour.
     private static let fewest = 5
 
