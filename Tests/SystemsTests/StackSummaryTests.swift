@@ -73,7 +73,9 @@ import Testing
         #expect(summary.routes.map(\.host) == ["a.example"])
         let backups: [StackSummary.Backup] = try #require(summary.backups)
         #expect(backups.map(\.item.rawValue) == ["db/blog", "volume/site_files@a", "volume/site_web.data-49f653fe"])
-        #expect(backups.map(\.isScheduled) == [true, true, false])
+        #expect(backups.map(\.isScheduled) == [true, true, true])
+        sources.backups?.settings?.without = ["site_web.data-49f653fe"]
+        #expect(sources.summary(of: "site")?.backups?.map(\.isScheduled) == [true, true, false])
     }
 
     @Test func `reports that are missing leave their lists unknown, and the problems remain`() throws {

@@ -108,6 +108,7 @@ extension Docker.Client {
     /// Returns the container of a service's failed task, or else that of its newest.
     package func tellingContainer(of service: String) async throws -> String? {
         let all = try await tasks(filters: ["service": [service]])
-        return (all.first { $0.status?.state == .failed } ?? all.newest.first)?.status?.container?.id
+        let id: String? = (all.first { $0.status?.state == .failed } ?? all.newest.first)?.status?.container?.id
+        return id == "" ? nil : id
     }
 }

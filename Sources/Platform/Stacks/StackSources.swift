@@ -110,10 +110,9 @@ extension EstateBackups {
         let offered: [BackupItem] = settings == nil ? [] : items.filter(isOwn)
         let covered = Set(offered.map(\.withoutHost))
         let others: [BackupItem] = data.filter { !covered.contains($0) }
-        // A host that does not respond may be the one that backs up an item.
-        let mayBeOffered: Bool = settings != nil && !missing.isEmpty
+        // The hosts list new data only every few minutes, and one that does not respond lists nothing.
         return offered.map { state(of: $0, isScheduled: true) }
-            + others.map { state(of: $0, isScheduled: mayBeOffered) }
+            + others.map { state(of: $0, isScheduled: settings?.excludes($0) == false) }
     }
 
     private func state(of item: BackupItem, isScheduled: Bool) -> StackSummary.Backup {
