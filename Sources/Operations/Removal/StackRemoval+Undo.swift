@@ -47,7 +47,7 @@ extension StackRemoval {
             say("The data of \(name) is back, but this removal did not include the stack's entry.")
             return say("next: add \(name) to \(workspace.file), then run `trivet apply`")
         }
-        say("\(name) is back, except for its deploy tokens")
+        say("the entry and the data of \(name) are back, but not its deploy tokens; the next apply starts it")
         say("next: `trivet apply`")
     }
 
