@@ -89,7 +89,7 @@ private struct RedmineDrill {
             while (try? await Task.sleep(for: .seconds(1))) != nil {
                 // A request must not be cancelled, because its issue would then exist without being counted.
                 _ = try await Task {
- try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#)
+                    try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Live"}}"#)
                 }.value
                 written += 1
             }

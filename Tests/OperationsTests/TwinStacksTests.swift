@@ -6,7 +6,9 @@ import Trust
 import Workspace
 
 @Suite struct TwinStacksTests {
-    private func refusals(second: String, image: String, new: Set<String> = ["staging"], isAlone: Bool = false) async throws -> [Failure] {
+    private func refusals(second: String, image: String, new: Set<String> = ["staging"], isAlone: Bool = false)
+        async throws -> [Failure]
+    {
         let estate = """
             database:
               databases: { forum: { password: !secret forum } }

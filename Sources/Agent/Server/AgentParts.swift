@@ -14,14 +14,12 @@ struct AgentParts {
     init(_ core: AgentCore) {
         let context = core.context
         let volumes = core.volumes
-        let writer = core.database.writer
-        let postgres = core.postgres.caretaker
+        let (writer, postgres) = (core.database.writer, core.postgres.caretaker)
+        let isWriter: @Sendable () async -> Bool = { await writer.writer == context.settings.host }
+        let isPrimary: @Sendable () -> Bool = { postgres.report.value?.server?.isPrimary == true }
         storage = core.fence.reader
         space = SpacePart(context, storage: storage)
-        packageUpdates = PackageUpdatesPart(context) {
-            await context.logger.attempt("moving the database writer to another host") { try await writer.leave() }
-            await context.logger.attempt("moving PostgreSQL's primary to another host") { try await postgres.leave() }
-        }
+        packageUpdates = PackageUpdatesPart(context) { await Self.moveDatabaseRoles(of: core) }
         let monitoring = MonitoringPart(context, storage: storage)
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
         let copies = CopiesPart(context: context, volumes: volumes.files)
@@ -58,12 +56,16 @@ struct AgentParts {
             StandbyImagesPart(context: context, store: imageUpdates.store, space: space.spaceGuard),
             RegistryPart(context, volumes: volumes.files),
             BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),
-            RemovalPart(
-                context: context,
-                isWriter: { await writer.writer == context.settings.host },
-                isPrimary: { postgres.report.value?.server?.isPrimary == true }
-            ),
-            BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == context.settings.host }),
+            RemovalPart(context: context, isWriter: isWriter, isPrimary: isPrimary),
+            BackupsPart(context, volumes: volumes.files, isWriter: isWriter),
         ]
+    }
+
+    private static func moveDatabaseRoles(of core: AgentCore) async {
+        let logger = core.context.logger
+        await logger.attempt("moving the database writer to another host") { try await core.database.writer.leave() }
+        await logger.attempt("moving PostgreSQL's primary to another host") {
+            try await core.postgres.caretaker.leave()
+        }
     }
 }

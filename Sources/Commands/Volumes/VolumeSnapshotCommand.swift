@@ -38,7 +38,8 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         let made = reply.snapshots?.first ?? ""
         let scope: String = VolumePast.isOfAllVolumes(made) ? " of all volumes" : ""
         Terminal.say(
-            remove == nil ? "created the snapshot \(made) in \(reply.path ?? "")" : "removed the snapshot \(made)\(scope)"
+            remove == nil
+                ? "created the snapshot \(made) in \(reply.path ?? "")" : "removed the snapshot \(made)\(scope)"
         )
     }
 }

@@ -33,8 +33,6 @@ package enum CopyJob: HostJob {
 private final class CopyLife: Sendable {
     private struct Stopped: Error {}
 
-    
-
     private let copy: StackCopy
     private let docker: Docker.Client
     private let status: Mutex<CopyStatus>

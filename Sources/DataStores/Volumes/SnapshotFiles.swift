@@ -47,7 +47,11 @@ struct SnapshotFiles {
 
     private func claim() throws {
         try HostFile.makeDirectory(AutomaticSnapshots.claims, mode: 0o700)
-        try HostFile.write("\(AutomaticSnapshots.claims)/\(snapshot)", Array("\(TaskClock.unixTime)".utf8), mode: "0600")
+        try HostFile.write(
+            "\(AutomaticSnapshots.claims)/\(snapshot)",
+            Array("\(TaskClock.unixTime)".utf8),
+            mode: "0600"
+        )
         try checkPresence()
     }
 
@@ -70,6 +74,7 @@ struct SnapshotFiles {
     }
 
     private static func bytes(in files: String) -> Int {
-        FileSystem.number("ceph.dir.rbytes", of: files) ?? (try? FileManager.default.attributesOfItem(atPath: files))?.number(.size) ?? 0
+        FileSystem.number("ceph.dir.rbytes", of: files) ?? (try? FileManager.default.attributesOfItem(atPath: files))?
+            .number(.size) ?? 0
     }
 }

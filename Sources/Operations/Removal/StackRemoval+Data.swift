@@ -44,6 +44,12 @@ extension StackRemoval {
                 next: "check `trivet status`, then run the same command again"
             )
         }
+        return withDeadline(finished, atMost: until, after: after)
+    }
+
+    /// Records when the first of the data expires, and names what an undo will not find.
+    private func withDeadline(_ record: RemovedStack, atMost until: Int, after: StackTraces) -> RemovedStack {
+        var finished = record
         var deadlines: [Int] = [until]
         for (index, volume) in finished.volumes.enumerated() {
             guard let trashed = volume.trashed(in: after.volumes) else {

@@ -69,7 +69,9 @@ package struct CopyPlanner: Sendable {
             var changed: [Docker.Service] = own.filter { $0.origin.repository == repository }
             if let service {
                 let named = own.first { [service, "\(request.stack)_\(service)"].contains($0.spec.name) }?.origin
-                changed = own.filter { $0.origin.repository == named?.repository && $0.origin.version == named?.version }
+                changed = own.filter {
+                    $0.origin.repository == named?.repository && $0.origin.version == named?.version
+                }
             }
             for one in changed { images[one.spec.name] = image }
             let isPlain: Bool = image.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._:/@".contains($0)) }

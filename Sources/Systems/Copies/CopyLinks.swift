@@ -12,7 +12,9 @@ package struct CopyLinks: Sendable, Equatable, Codable {
     package static let silentStatus = 599
 
     /// The spellings of the two slashes before a host name: plain, in JSON, in a query and in HTML.
-    private static let slashes: [[UInt8]] = ["/", #"\/"#, #"\u002F"#, #"\u002f"#, "%2F", "%2f", "&#x2F;", "&#x2f;", "&#47;"].map { Array(($0 + $0).utf8) }
+    private static let slashes: [[UInt8]] = [
+        "/", #"\/"#, #"\u002F"#, #"\u002f"#, "%2F", "%2f", "&#x2F;", "&#x2f;", "&#47;",
+    ].map { Array(($0 + $0).utf8) }
     private static let secureSchemes: [[UInt8]] = ["https:", "wss:", "https%3A", "https%3a"].map { Array($0.utf8) }
 
     package let sites: [StackCopy.Site]
@@ -62,7 +64,8 @@ package struct CopyLinks: Sendable, Equatable, Codable {
             result.append(byte)
             position += 1
             let isQuote: Bool = byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'")
-            guard isQuote || byte == UInt8(ascii: "/") || byte == UInt8(ascii: ";") || byte | 0x20 == UInt8(ascii: "f") else { continue }
+            guard isQuote || byte == UInt8(ascii: "/") || byte == UInt8(ascii: ";") || byte | 0x20 == UInt8(ascii: "f")
+            else { continue }
             let opening: [UInt8]? = Self.slashes.first { result.reversed().starts(with: $0.reversed()) }
             guard isQuote || opening != nil else { continue }
             let name: ArraySlice<UInt8> = text[position...].prefix(254).prefix(while: Self.isOfName)

@@ -18,9 +18,9 @@ enum TrashStatements {
 
     /// A dump contains the database's comment. A mark ends with the object ID, so that it does not count in a copy.
     private static let postgres = """
-        SELECT concat_ws(' ', 'database', ((r.rolcanlogin AND r.rolname <> '\(PostgresNames.restoredOwner)')
+        SELECT concat_ws(' ', 'database', ((r.rolcanlogin AND r.rolname <> \(Quote.postgresString(PostgresNames.restoredOwner)))
             OR EXISTS (SELECT 1 FROM aclexplode(d.datacl) a JOIN pg_roles g ON g.oid = a.grantee
-              WHERE g.rolcanlogin AND NOT g.rolsuper AND g.rolname <> '\(PostgresNames.restoredOwner)'))::int,
+              WHERE g.rolcanlogin AND NOT g.rolsuper AND g.rolname <> \(Quote.postgresString(PostgresNames.restoredOwner))))::int,
           \(hex("datname")), \(hex("CASE WHEN note LIKE ('% ' || d.oid::text) THEN note END")))
         FROM pg_database d JOIN pg_roles r ON r.oid = datdba, shobj_description(d.oid, 'pg_database') AS note
         WHERE NOT pg_is_in_recovery();

@@ -182,8 +182,7 @@ final class FakeEstate: HostAccess {
                 return try text(state.replace(try StatusCoding.decoder().decode(VolumeRequest.self, from: body)))
             case "/v1/backups?dumps=true": return try text(HostBackups(host: host, records: state.records(of: host)))
             case "/v1/backups/start":
-                let job = try StatusCoding.decoder().decode(BackupJob.self, from: body)
-                return try text(state.start(job, on: host))
+                return try text(state.start(try StatusCoding.decoder().decode(BackupJob.self, from: body), on: host))
             case "/v1/estate/backups?dumps=true":
                 let hosts = reachable.map {
                     HostBackups(

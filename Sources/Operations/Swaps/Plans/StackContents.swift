@@ -19,7 +19,9 @@ struct StackContents: Sendable {
         // The old backups of an item that is no longer saved would keep the whole stack at their time.
         let settings = survey.report.settings
         let inSnapshots = Set(backups.filter { $0.cephSnapshot != nil }.flatMap(\.tags))
-        let candidates = survey.data.items.filter { settings?.excludes($0) != true || inSnapshots.contains($0.rawValue) }
+        let candidates = survey.data.items.filter {
+            settings?.excludes($0) != true || inSnapshots.contains($0.rawValue)
+        }
         var filesOfServers: [BackupItem] = []
         for dump in candidates where loadsDumps && dump.kind == .dump && saved.contains(dump) {
             guard let server = survey.services.first(where: { $0.spec.name == dump.name }) else { continue }

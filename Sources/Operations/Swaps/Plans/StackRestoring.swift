@@ -33,7 +33,9 @@ struct StackRestoring: Workflow {
     func plan() async throws -> SwapPlan { try await read().swapPlan() }
 
     private func read() async throws -> StackRestorePlan {
-        let survey = try await withStoreAccess { try await StackSurvey(of: data, in: context, via: $0, isForTime: limit != nil) }
+        let survey = try await withStoreAccess {
+            try await StackSurvey(of: data, in: context, via: $0, isForTime: limit != nil)
+        }
         var choice = try StackMoment(survey, notAfter: limit)
         // The command that continues an interrupted restore names a time, and must make the same choice.
         if limit == nil, !survey.sources.snapshots.isEmpty {

@@ -17,7 +17,9 @@ struct StackSurvey: Sendable {
     let existing: [BackupItem]
 
     /// - Parameter isForTime: whether the operator has named a time, for which snapshots may be enough.
-    init(of data: StackData, in context: OperationContext, via access: StoreAccess, isForTime: Bool = false) async throws {
+    init(of data: StackData, in context: OperationContext, via access: StoreAccess, isForTime: Bool = false)
+        async throws
+    {
         let design = try await context.workspace.intent()
         self.design = design
         services = try await access.services()
