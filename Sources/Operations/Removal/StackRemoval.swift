@@ -21,6 +21,10 @@ package struct StackRemoval: Workflow {
     package func run() async throws {
         let (text, secrets) = (try workspace.text(), try await workspace.store.load())
         let files: CheckResult = try workspace.check(secrets: secrets)
+        if let first = files.faults.first, files.faults.allSatisfy({ $0.path == "stacks.\(name).compose" }) {
+            let next = "delete the entry of \(name) from \(workspace.file), then run the same command again"
+            throw Failure(.invalid, "nothing was removed, because \(first.problem)", next: next)
+        }
         guard files.faults.isEmpty, let estate = files.estate else { throw InvalidEstate(faults: files.faults) }
         let unknown = Failure.unknown("the estate has no stack", [name], among: estate.stacks.map(\.name))
         guard Names.isStack(name) else { throw unknown }
