@@ -28,9 +28,10 @@ struct CopyUnits: Sendable {
         }
     }
 
-    /// The job lets go of its lock shortly before it ends, so its unit counts too.
+    /// The job lets go of its lock shortly before it ends, so its unit counts too. systemd has this link only while the
+    /// unit runs, whereas it may keep the file of one that was killed.
     private func hasJob(_ name: String) -> Bool {
-        HostFile.exists("/run/systemd/transient/\(CopyPaths(name).unit)") || isLocked(name)
+        Inode("/run/systemd/units/invocation:\(CopyPaths(name).unit)") != nil || isLocked(name)
     }
 
     private func isLocked(_ name: String) -> Bool {
@@ -80,6 +81,8 @@ struct CopyUnits: Sendable {
         let request = "\(CopyPaths.states)/\(unit).request"
         try HostFile.makeDirectory(CopyPaths.states)
         try HostFile.write(request, Array((command.input ?? "").utf8), mode: "0600")
+        // This frees the name of a killed unit, and fails if there is none.
+        _ = try await Shell.run(Command("systemctl", ["reset-failed", unit]))
         let properties = [
             "StandardInput=file:\(request)", "CPUWeight=20", "IOWeight=20", "OOMScoreAdjust=800",
             // The job stops its database servers itself, and must do so before Docker and the volumes go.
