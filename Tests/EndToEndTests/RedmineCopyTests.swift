@@ -76,7 +76,7 @@ private struct RedmineDrill {
             "the gutter leaks",
             type: "octet-stream"
         )
-        let token = try #require(reply.split(separator: "\"").last { $0.count > 30 })
+        let token = String(try #require(reply.split(separator: "\"").last { $0.count > 30 }))
         let upload = #""uploads": [{"token": "\#(token)", "filename": "leak.txt"}]"#
         try await request("POST", "issues.json", #"{"issue": {"project_id": "roof", "subject": "Leak", \#(upload)}}"#)
     }

@@ -1,5 +1,6 @@
 import AgentAPI
 import Engines
+import Estate
 import FoundationEssentials
 import Logging
 import Systems
@@ -113,7 +114,7 @@ struct CrashDetector {
         let wasSignalled = signalled.remove(id) != nil
         let wasOutOfMemory = outOfMemory.remove(id) != nil
         let code = attributes["exitCode"] ?? "?"
-        guard wasOutOfMemory || (!wasSignalled && code != "0") else { return nil }
+        guard wasOutOfMemory || (!wasSignalled && code != "0"), attributes[Labels.copyOf] == nil else { return nil }
         let subject = attributes["com.docker.swarm.service.name"] ?? attributes["name"] ?? String(id.prefix(12))
         let name = attributes["name"] ?? String(id.prefix(12))
         let detail = wasOutOfMemory ? "\(name) ran out of memory" : "\(name) exited with code \(code)"

@@ -21,6 +21,7 @@ extension UpdateStatus: Listable {
     var remarks: [String] {
         [
             new?.link.map { "what changed: \($0)" },
+            new?.rehearsal.map { "rehearsal: \($0)" },
             higherVersions.map { "the registry has \($0); to upgrade, change `image` in the Compose file" },
             last.flatMap { last in last.outcome.map { "last update, \(LocalTime.text(last.began)): \($0)" } },
         ]

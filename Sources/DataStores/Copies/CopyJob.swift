@@ -151,8 +151,14 @@ private final class CopyLife: Sendable {
         guard let service, let container = try await docker.tellingContainer(of: copy.name(ofService: service)) else {
             return []
         }
-        let log = try await Shell.run(Command("docker", ["logs", "--tail=12", container]))
-        return (log.output + log.errors).splitBytes(at: "\n").suffix(12).map { String($0.prefix(400)) }
+        // A program that crashes often flushes its ordinary output after its error.
+        let log = try await Shell.run(Command("docker", ["logs", "--tail=1000", container]))
+        let errors: [String] = log.errors.splitBytes(at: "\n").filter { !Self.isOfBacktrace($0) }.suffix(8)
+        return (log.output.splitBytes(at: "\n") + errors).suffix(12).map { String($0.prefix(400)) }
+    }
+
+    private static func isOfBacktrace(_ line: String) -> Bool {
+        line.containsBytes(":in `") || line.containsBytes(":in '") || line.drop(while: \.isWhitespace).hasPrefix("at ")
     }
 
     /// Returns when the copy's time is over, or its stack has been removed.

@@ -102,10 +102,9 @@ struct CopyPostgres: Sendable {
         let users: [String] = names.compactMap { member.cluster.databases[$0] }.flatMap {
             [$0.owner] + $0.writers + $0.readers
         }
-        let list: String = (users + [""]).map(Quote.postgresString).joined(separator: ", ")
-        let statements = try await member.primary.query(
-            "SELECT format('ALTER ROLE %I PASSWORD %L;', rolname, rolpassword) FROM pg_authid WHERE rolname IN (\(list));"
-        )
-        try await server.query(statements.joined(separator: "\n"))
+        let passwords = try PostgresRouterSystem.passwords(inSettings: HostFile.text(PostgresRouterSystem.path) ?? "")
+        for (user, password) in passwords where users.contains(user) {
+            try await server.query("ALTER ROLE \(Quote.postgresName(user)) PASSWORD \(Quote.postgresString(password));")
+        }
     }
 }

@@ -1,4 +1,3 @@
-import FoundationEssentials
 import Hosts
 import Planning
 import Systems
@@ -74,7 +73,6 @@ struct SnapshotFiles {
     }
 
     private static func bytes(in files: String) -> Int {
-        FileSystem.number("ceph.dir.rbytes", of: files) ?? (try? FileManager.default.attributesOfItem(atPath: files))?
-            .number(.size) ?? 0
+        FileSystem.number("ceph.dir.rbytes", of: files) ?? Inode(files)?.size ?? 0
     }
 }

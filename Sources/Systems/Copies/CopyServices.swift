@@ -103,6 +103,8 @@ package struct CopyServices: Sendable {
         let isLasting: Bool =
             task["RestartPolicy"]["Condition"].text ?? "any" == "any" && model["Labels"][Labels.run] == .null
         task["RestartPolicy"] = ["Condition": .string(isLasting ? "any" : "on-failure"), "Delay": 2_000_000_000]
+        // A broken copy must not keep its host busy for a day.
+        task["RestartPolicy"]["MaxAttempts"] = 30
         return spec(named: copy.name(ofService: live), task: task, aliases: aliases.compactMap(\.text).unique)
     }
 

@@ -75,6 +75,11 @@ package enum PostgresRouterSystem: System {
         return File(path, text, mode: "0640", group: user)
     }
 
+    /// Returns each user's current password. Only the routers know them.
+    package static func passwords(inSettings text: String) throws -> [String: String] {
+        try JSONDecoder().decode(PostgresRouterSettings.self, from: Data(text.utf8)).passwords.compactMapValues(\.first)
+    }
+
     private static func socket(at address: String) -> String {
         """
         [Unit]
