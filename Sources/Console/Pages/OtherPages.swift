@@ -78,7 +78,9 @@ struct RoutesPage: Page {
     }
 
     static func row(_ route: RouteStatus, _ snapshot: Snapshot, _ more: HTML = "") -> HTML {
-        let state = route.problem.map(PageText.bad) ?? PageText.good("\(route.upstreams)")
+        let isPaused: Bool = snapshot.status.services.contains { $0.name == route.service && $0.paused != nil }
+        let health: HTML = route.problem.map(PageText.bad) ?? PageText.good("\(route.upstreams)")
+        let state: HTML = isPaused ? "<span class=\"off\">paused</span>" : health
         if route.relayedPort != nil { return "<tr><td><code>\(route.host)</code></td>\(more)<td>\(state)</td></tr>" }
         return "<tr><td>\(link(route.host, snapshot))</td>\(more)<td>\(state)</td></tr>"
     }
