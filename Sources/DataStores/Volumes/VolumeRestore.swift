@@ -18,7 +18,7 @@ struct VolumeRestore {
         }
         let staging = ".making/restore-\(restore.item.volume)"
         // The job of an interrupted command, or one on another host, may still use the staging directory.
-        let lock = try await FileLock.awaiting("\(staging).lock")
+        let lock = try await FileLock.awaiting(".locks/restore-\(restore.item.volume)")
         defer { lock.release() }
         guard let path = restore.path else {
             let target = "volumes/\(restore.into)"
