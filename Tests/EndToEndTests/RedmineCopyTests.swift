@@ -9,6 +9,10 @@ extension EndToEnd.WithPostgres {
     func `Redmine's upgrade is rehearsed on a copy under writes, and a deleted project returns with its attachment`()
         async throws
     {
+        // The other test of this suite leaves the estate with backups in a vault that is gone, and so does this one.
+        if try await Labs.shared.weather().read("trivet.yaml").contains("\nbackup: sftp") {
+            try await Labs.shared.removeWeather()
+        }
         let lab = try await Labs.shared.weather()
         try await Vault.beside(lab) { vault in
             let drill = RedmineDrill(lab: lab)
@@ -16,6 +20,7 @@ extension EndToEnd.WithPostgres {
             try await drill.rehearseUpgrade()
             try await drill.restoreProject()
         }
+        try await Labs.shared.removeWeather()
     }
 }
 
@@ -49,14 +54,9 @@ private struct RedmineDrill {
                 update: { when: notify, tags: x, window: "00:00-23:59" }
 
             """
-        let database = "    redmine: { password: !secret redmine-db }\n"
-        let postgres = "\npostgres:\n  members: 1\n  databases:\n"
-        if try !lab.read("trivet.yaml").contains(postgres) {
-            try lab.edit("trivet.yaml", "\nstacks:\n", "\(postgres)\nstacks:\n")
-        }
-        try lab.edit("trivet.yaml", postgres, postgres + database)
-        try lab.edit("trivet.yaml", "\nstacks:\n", "\nstacks:\n\(stack)")
-        if try !lab.read("trivet.yaml").contains("\nbackup: sftp") { try lab.append("\nbackup: \(vault.place)\n") }
+        let postgres = "postgres:\n  members: 1\n  databases:\n    redmine: { password: !secret redmine-db }\n"
+        try lab.edit("trivet.yaml", "\nstacks:\n", "\n\(postgres)\nstacks:\n\(stack)")
+        try lab.append("\nbackup: \(vault.place)\n")
         try await lab.succeed("apply", "--yes", "--skip", "backups")
         try await lab.succeed("backup", "init", "--yes")
         try await lab.succeed(
@@ -68,7 +68,7 @@ private struct RedmineDrill {
             #"cd /usr/share/redmine && bundle exec rails runner "$0""#,
             Self.preparation
         )
-        try await lab.succeed("backup", "run", "redmine", "pg-base")
+        try await lab.succeed("backup", "run")
         try await request("POST", "projects.json", #"{"project": {"name": "Roof", "identifier": "roof"}}"#)
         let reply = try await request(
             "POST",
