@@ -18,7 +18,8 @@ struct BackupSheetCommand: AsyncParsableCommand {
             With --html the sheet is a web page. It includes the recovery line as a QR code if qrencode is installed.
 
             --check prompts for the recovery line of a printed sheet, and tests that it can read the estate from the
-            backups. This needs restic on this machine.
+            backups. This needs restic on this machine. A line from standard input can have at most
+            \(InputLimit.line.amount).
 
             EXAMPLES
               trivet backup sheet | lp

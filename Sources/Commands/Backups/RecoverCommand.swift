@@ -22,7 +22,8 @@ struct RecoverCommand: AsyncParsableCommand {
             The command shows the SSH host keys of an `sftp:` server, and asks you to compare them with the sheet. --yes
             does not skip this question. Use --fingerprint for that.
 
-            restic must be installed on this machine. The recovery line can also come from standard input.
+            restic must be installed on this machine. The recovery line can also come from standard input, where a line
+            can have at most \(InputLimit.line.amount).
 
             EXAMPLES
               trivet recover sftp:box@backup.example:/trivet

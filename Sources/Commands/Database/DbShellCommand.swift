@@ -12,7 +12,7 @@ struct DbShellCommand: AsyncParsableCommand {
         abstract: "Open the MariaDB client or psql for a database.",
         discussion: """
             The client logs in as the database's own user. With --root it connects directly to a member as its
-            superuser. You can pipe statements to standard input.
+            superuser. You can pipe statements to standard input, which goes to the client without a size limit.
 
             EXAMPLES
               trivet db shell forum

@@ -2,6 +2,7 @@ import AgentAPI
 import ArgumentParser
 import Engines
 import Estate
+import Hosts
 import Operations
 import Planning
 import Platform
@@ -33,7 +34,10 @@ struct RoutesCommand: AsyncParsableCommand {
     @Argument(help: "The host name or route to check. Defaults to all routes.", completion: .estate(.routes)) var name:
         String?
     @Option(
-        help: ArgumentHelp("Trust only the certificate authorities in this PEM file.", valueName: "file"),
+        help: ArgumentHelp(
+            "Trust only the certificate authorities in this PEM file of at most \(InputLimit.certificates.amount).",
+            valueName: "file"
+        ),
         completion: .file()
     )
     var root: String?

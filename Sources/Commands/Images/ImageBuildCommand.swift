@@ -1,4 +1,5 @@
 import ArgumentParser
+import Hosts
 import Operations
 
 struct ImageBuildCommand: AsyncParsableCommand {
@@ -7,7 +8,8 @@ struct ImageBuildCommand: AsyncParsableCommand {
         abstract: "Build a directory's Dockerfile on a host, and push the image to the estate's registry.",
         discussion: """
             You do not need Docker on this machine. Trivet sends the directory to a host, except for the files that
-            .dockerignore excludes. An interrupted build leaves nothing behind.
+            .dockerignore excludes. An interrupted build leaves nothing behind. The directory can have any size, and the
+            Dockerfile at most \(InputLimit.dockerfile.amount).
 
             Run `trivet deploy STACK` afterwards to use the new image.
 

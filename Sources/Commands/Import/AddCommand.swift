@@ -22,7 +22,8 @@ struct AddCommand: AsyncParsableCommand {
             cannot translate admits nobody until you list people in its `login`.
 
             It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as
-            access to the Docker socket.
+            access to the Docker socket. A Compose file can have at most \(Limit.yamlBytes.amount), and a file that it
+            names at most \(Limit.fileBytes.amount).
 
             EXAMPLES
               trivet add ~/wiki

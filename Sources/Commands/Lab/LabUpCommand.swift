@@ -29,7 +29,15 @@ struct LabUpCommand: AsyncParsableCommand {
     var name: String?
     @Option(help: "Create this many hosts, from 1 to 5, without an estate.")
     var hosts: Int?
-    @Option(help: "Create the hosts of this estate, given as its directory or its trivet.yaml.", completion: .file())
+    @Option(
+        help: ArgumentHelp(
+            """
+            Create the hosts of this estate, given as its directory or its trivet.yaml of at most \
+            \(InputLimit.estateFile.amount).
+            """
+        ),
+        completion: .file()
+    )
     var estate: String?
     @Option(help: "Choose the Debian release: \(Release.allCases.map(\.rawValue).joined(separator: " or ")).")
     var release = Release.trixie

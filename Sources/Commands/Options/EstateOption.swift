@@ -1,4 +1,5 @@
 import ArgumentParser
+import Hosts
 import Operations
 import Workspace
 
@@ -7,7 +8,10 @@ struct EstateOption: ParsableArguments {
     @Option(
         name: .customLong("estate"),
         help: ArgumentHelp(
-            "Use this estate file. Defaults to TRIVET_ESTATE, then to the nearest trivet.yaml in this or a parent directory.",
+            """
+            Use this estate file of at most \(InputLimit.estateFile.amount). Defaults to TRIVET_ESTATE, then to the \
+            nearest trivet.yaml in this or a parent directory.
+            """,
             valueName: "file"
         ),
         completion: .file(extensions: ["yaml", "yml"])

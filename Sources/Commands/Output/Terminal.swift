@@ -1,5 +1,6 @@
 import Escaping
 import Glibc
+import Hosts
 import Planning
 
 /// Prints messages and prompts on standard error, which keeps standard output free for data.
@@ -60,7 +61,7 @@ enum Terminal {
 
     /// Reads an answer without showing it. Without a terminal it reads a line of standard input.
     static func askSecret(_ question: String) throws -> String {
-        guard isInteractive else { return readLine() ?? "" }
+        guard isInteractive else { return try InputLimit.line.readInputLine() }
         guard let typed = unsafe getpass(question) else {
             throw Failure(.declined, "nothing was done")
         }

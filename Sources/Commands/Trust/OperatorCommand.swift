@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import Hosts
 import Operations
 import Trust
 import Workspace
@@ -25,7 +26,8 @@ struct OperatorCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Print the command with which an operator admits your public keys.",
             discussion: """
-                The command creates your key to the secrets if you have none. It needs no estate.
+                The command creates your key to the secrets if you have none. It needs no estate. The file of the SSH
+                key can have at most \(InputLimit.sshKey.amount).
 
                 EXAMPLES
                   trivet operator key
@@ -54,7 +56,8 @@ struct OperatorCommand: AsyncParsableCommand {
             abstract: "Give a person access to all hosts and secrets.",
             discussion: """
                 The command adds the SSH key to every host, encrypts the secrets for the age key, and records both in
-                recipients.txt. After you add or reinstall a host, run it again with only the name.
+                recipients.txt. After you add or reinstall a host, run it again with only the name. The file of the SSH
+                key can have at most \(InputLimit.sshKey.amount).
 
                 EXAMPLES
                   trivet operator add ann --age-key age1… --ssh-key ann.pub --from 198.51.100.7
@@ -110,7 +113,8 @@ struct OperatorCommand: AsyncParsableCommand {
             abstract: "End a person's access, and list the keys and secrets to rotate.",
             discussion: """
                 The command removes the SSH key from every host, ends its open sessions, and encrypts the secrets without
-                the age key. All hosts must be reachable.
+                the age key. All hosts must be reachable. The file of the SSH key can have at most
+                \(InputLimit.sshKey.amount).
 
                 EXAMPLES
                   trivet operator remove ann

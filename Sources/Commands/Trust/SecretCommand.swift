@@ -25,7 +25,8 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct Set: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Set a secret from a prompt, a file or standard input."
+            abstract: "Set a secret from a prompt, a file or standard input.",
+            discussion: "The value must be UTF-8 text of at most \(InputLimit.secret.amount)."
         )
         @OptionGroup var estate: EstateOption
         @Argument(help: "The secret's name: up to 64 letters, digits, dashes, underscores and dots.") var name: String
@@ -46,9 +47,9 @@ struct SecretCommand: AsyncParsableCommand {
         }
 
         private func value() throws -> Secret {
-            var bytes: [UInt8] = []
+            let bytes: [UInt8]
             if let from {
-                guard let content = HostFile.read(from) else {
+                guard let content = try InputLimit.secret.read(file: from) else {
                     throw Failure(.invalid, "\(from) cannot be read", next: "check its path and its permissions")
                 }
                 bytes = content
@@ -57,7 +58,7 @@ struct SecretCommand: AsyncParsableCommand {
                 let text = unsafe String(cString: typed)
                 bytes = Array(text.utf8)
             } else {
-                while let piece = try StandardStreams.read() { bytes += piece }
+                bytes = try InputLimit.secret.readInput()
             }
             let value = try Self.value(in: bytes, from: from ?? "the input")
             guard !value.isEmpty else {

@@ -11,7 +11,7 @@ struct VolumeCopyCommand: AsyncParsableCommand {
 
             Files that exist only in the volume are kept. The volume's root also keeps its owner and mode, unless the
             volume is new and empty. With --exact the volume becomes identical to the source. No file is replaced or deleted
-            until all new files have arrived.
+            until all new files have arrived. The size is limited only by the volume's free space.
 
             The copy is refused while a container uses the volume, and no container can mount it during the copy. A
             volume that the estate defines is created if it does not exist yet. Both ends need rsync, which `trivet

@@ -6,7 +6,8 @@ struct VolumeDownloadCommand: AsyncParsableCommand {
         commandName: "download",
         abstract: "Copy a file or directory out of a volume, while its service runs.",
         discussion: """
-            If the destination is a directory, the copy is placed inside it. Trivet asks before it replaces files.
+            If the destination is a directory, the copy is placed inside it. Trivet asks before it replaces files. The
+            size is limited only by the free space on this machine.
 
             The files belong to you. Links that could lead out of the copy are left out with a warning.
 

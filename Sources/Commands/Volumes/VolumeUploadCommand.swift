@@ -7,7 +7,7 @@ struct VolumeUploadCommand: AsyncParsableCommand {
         abstract: "Copy a file or directory into a volume, while its service runs.",
         discussion: """
             If the destination is a directory, the copy is placed inside it. Trivet asks before it replaces files, and
-            the service never sees a partly written file.
+            the service never sees a partly written file. The size is limited only by the volume's free space.
 
             A replaced file keeps its owner and mode. New files belong to the owner of their directory.
 

@@ -1,6 +1,7 @@
 import Escaping
 import Estate
 import FoundationEssentials
+import Hosts
 import Planning
 
 /// The directory, name and host names of the estate that a lab copies. Validation is left to `trivet check`.
@@ -14,7 +15,9 @@ package struct EstateSource: Sendable, Equatable {
 
     /// - Throws: ``Failure`` when the file cannot be read or names no hosts.
     package init(file: String) throws {
-        guard let text = try? String(contentsOfFile: file, encoding: .utf8) else {
+        guard let bytes = try InputLimit.estateFile.read(file: file),
+            let text = try? TextFile.decode(bytes, named: file)
+        else {
             throw Failure(
                 .invalid,
                 "\(file) cannot be read",

@@ -17,7 +17,7 @@ package struct RouteProber: Sendable {
     }
 
     package static func visitor(trusting file: String) throws -> Web.Visitor {
-        guard let text = HostFile.read(file) else {
+        guard let text = try InputLimit.certificates.read(file: file) else {
             throw Failure(.invalid, "\(file) cannot be read", next: "specify a PEM file with the CA certificate")
         }
         do {

@@ -14,7 +14,8 @@ struct PublicSSHKey: Sendable, Equatable {
 
     /// Reads a key from its text, or from the file of that name.
     init(_ given: String) async throws {
-        let lines = (HostFile.text(given) ?? given).splitBytes(atAnyOf: "\r\n")
+        let content: [UInt8] = try InputLimit.sshKey.read(file: given) ?? Array(given.utf8)
+        let lines = String(decoding: content, as: UTF8.self).splitBytes(atAnyOf: "\r\n")
         let words: [String] = lines.first?.splitBytes(atAnyOf: " \t") ?? []
         // The message quotes nothing, because the input may be a private key.
         let invalid = Failure(

@@ -33,7 +33,7 @@ package struct BuildSource: Sendable {
         // Read a path that the operator typed without the usual file checks, because it may be a pipe such as
         // /dev/stdin.
         guard let place = places.first(where: HostFile.exists),
-            let recipe = try place == file ? HostFile.read(place) : Self.read(place, in: root, files)
+            let recipe = try place == file ? InputLimit.dockerfile.read(file: place) : Self.read(place, in: root, files)
         else {
             throw Failure(
                 .invalid,
