@@ -30,6 +30,14 @@ struct ProgressBoardTests {
         return (board, lines)
     }
 
+    @Test(arguments: [true, false])
+    func `a terminal redraws the progress of a copy, and a pipe gets a line`(isTerminal: Bool) {
+        var board = ProgressBoard(hosts: ["a"], isTerminal: isTerminal)
+        _ = board.record(.started(Self.stack(0)), at: .zero)
+        let line: String? = board.record(.note(host: nil, ProgressTicker.copying + "1 MiB of 2 MiB"), at: .zero)
+        #expect((line == nil) == isTerminal)
+    }
+
     @Test(arguments: [(27, false), (3, true)])
     func `a pipe and a short plan get a line for each step`(stacks: Int, isTerminal: Bool) {
         let (board, lines) = Self.play(stacks: stacks, isTerminal: isTerminal)

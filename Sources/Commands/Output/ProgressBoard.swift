@@ -109,7 +109,8 @@ struct ProgressBoard {
     }
 
     private mutating func note(_ text: String, about step: Plan.Step?, on host: String?, at now: Duration) -> String? {
-        let isTransient = host == nil ? isCompact && Self.isRoutine(text) : isTerminal
+        let isProgress: Bool = host != nil || text.hasBytePrefix(ProgressTicker.copying)
+        let isTransient: Bool = isProgress ? isTerminal : isCompact && Self.isRoutine(text)
         guard isTransient else { return line(host, "  \(text)") }
         if let index = activities.firstIndex(where: { $0.step == step }) {
             activities[index].text = Self.subject(of: step) + text

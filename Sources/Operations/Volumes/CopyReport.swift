@@ -1,4 +1,5 @@
 import Estate
+import Planning
 import Synchronization
 import Systems
 
@@ -20,9 +21,9 @@ final class CopyReport: Sendable {
         var total: Count { Count(files: done.files + now.files, bytes: done.bytes + now.bytes) }
     }
     private let state = Mutex(State())
-    let line: any ProgressLine
+    private let ticker: ProgressTicker
 
-    init(line: any ProgressLine) { self.line = line }
+    init(ticker: ProgressTicker) { self.ticker = ticker }
 
     /// The number of entries that differed from the source, ignoring directory timestamps.
     var changes: Int { state.withLock { $0.changes } }
@@ -39,6 +40,7 @@ final class CopyReport: Sendable {
             state.done = state.total
             state.now = Count()
         }
+        ticker.set(what)
     }
 
     func read(_ line: String) {
@@ -60,6 +62,6 @@ final class CopyReport: Sendable {
             return state.what
         }
         let left = progress.left.map { ", \($0) left to check" } ?? ""
-        line.show("\(what): \(progress.files) files, \(ByteCount.text(progress.bytes)), \(progress.rate)\(left)")
+        ticker.set("\(what): \(progress.files) files, \(ByteCount.text(progress.bytes)), \(progress.rate)\(left)")
     }
 }

@@ -20,24 +20,13 @@ struct VolumeCopying: Workflow {
     func run() async throws {
         let interrupts = dialogue.catchInterrupts()
         let path = try await reserve()
-        let report = CopyReport(line: dialogue.makeProgressLine())
         do {
-            let isNew = try await perform(
-                VolumeTransfer.firstFile(in: path),
-                what: "listing the files of \(volume) failed"
-            )
-            .isEmpty
-            var place = CopyTarget(place: path, isNew: isNew || isExact)
-            place.isExact = isExact
-            place.hasFiles = !isNew
-            try await send(to: place, report, stopping: { interrupts.stopping })
-            try await perform(
-                VolumeTransfer.tidy(path),
-                what: "all files were copied, but the temporary files could not be removed"
-            )
-            let detail = "from \(source.text): \(report.summary)"
+            let summary: String = try await dialogue.withProgressLine("copying") { (ticker: ProgressTicker) in
+                try await fill(path, CopyReport(ticker: ticker), stopping: { interrupts.stopping })
+            }
+            let detail = "from \(source.text): \(summary)"
             try await client.submit(VolumesAPI.endFilling, makeRequest(detail), on: target.name)
-            say("copied \(source.text) into \(volume): \(report.summary); all contents were verified")
+            say("copied \(source.text) into \(volume): \(summary); all contents were verified")
         } catch {
             // If this request fails, the agent releases the volume by itself once no copy is running.
             _ = try? await client.submit(VolumesAPI.endFilling, makeRequest(nil), on: target.name)
@@ -46,6 +35,25 @@ struct VolumeCopying: Workflow {
             }
             throw error
         }
+    }
+
+    /// Copies and verifies the files, and returns their number and size.
+    private func fill(_ path: String, _ report: CopyReport, stopping: () -> Bool) async throws -> String {
+        let isNew = try await perform(
+            VolumeTransfer.firstFile(in: path),
+            what: "listing the files of \(volume) failed"
+        )
+        .isEmpty
+        var place = CopyTarget(place: path, isNew: isNew || isExact)
+        place.isExact = isExact
+        place.hasFiles = !isNew
+        try await send(to: place, report, stopping: stopping)
+        report.begin("removing temporary files")
+        try await perform(
+            VolumeTransfer.tidy(path),
+            what: "all files were copied, but the temporary files could not be removed"
+        )
+        return report.summary
     }
 
     private func makeRequest(_ detail: String?) -> VolumeRequest {
@@ -88,7 +96,6 @@ struct VolumeCopying: Workflow {
         var place = place
         place.token = String(UInt64.random(in: 0 ... .max), radix: 36)
         let status = try await perform(command(to: place, isCheck: isCheck), to: place, report)
-        report.line.finish()
         switch status {
         case 0: return true
         case VolumeTransfer.vanished: return false

@@ -1,0 +1,13 @@
+import Planning
+
+extension Dialogue {
+    /// Runs `body` with a progress line that is redrawn even while `body` reports nothing, and erased at its end.
+    func withProgressLine<Value: Sendable>(_ first: String, _ body: (ProgressTicker) async throws -> Value)
+        async throws -> Value
+    {
+        let line: any ProgressLine = makeProgressLine()
+        defer { line.finish() }
+        let show: Reporter = { text in line.show(text) }
+        return try await ProgressTicker.run(first, every: .milliseconds(250), show: show, body)
+    }
+}
