@@ -15,6 +15,7 @@ struct HostJobCommand: AsyncParsableCommand {
 
     static var jobs: [any HostJob.Type] {
         [
+            ReceivedFiles.self,
             BackupJobRequest.self, DumpSignal.self, MoveRequest.self, PostgresTransfer.self,
             HostDataSurvey.self, HostDataCheck.self, HostDataSwap.self, MariaDBLoad.self,
             LocalFilesSurvey.self, CephCopy.self, StorageSwitch.self, SwarmAddressChange.self, ImagePulls.self,

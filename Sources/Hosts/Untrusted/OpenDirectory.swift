@@ -7,7 +7,7 @@ package import Planning
 
 /// A directory whose entries are reached through its descriptor, and never through a symbolic link. A container can
 /// replace any directory of its volume with a link at any time. All names are escaped as in ``ListedPath``.
-package final class OpenDirectory {
+package final class OpenDirectory: Sendable {
     private static let nameOffset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 19
     private static let temporary = ".trivet-new"
 
@@ -120,12 +120,13 @@ package final class OpenDirectory {
         return file
     }
 
-    private func forEachPiece(of name: String, _ body: (ArraySlice<UInt8>) throws -> Void) throws {
+    private func forEachPiece(of name: String, size: Int = 64 << 10, _ body: (ArraySlice<UInt8>) throws -> Void) throws
+    {
         let source = try openEntry(name, O_RDONLY)
         defer { close(source) }
-        var buffer = [UInt8](repeating: 0, count: 64 << 10)
+        var buffer = [UInt8](repeating: 0, count: size)
         while true {
-            let count = unsafe read(source, &buffer, 64 << 10)
+            let count = unsafe read(source, &buffer, size)
             guard count >= 0 else { throw failure("reading", name) }
             guard count > 0 else { return }
             try body(buffer[..<count])
@@ -160,10 +161,14 @@ extension OpenDirectory {
         }
     }
 
-    func setMode(_ mode: Int, of name: String) throws {
+    func setMode(_ mode: Int, of name: String) throws { try flush(name, mode: mode) }
+
+    /// Writes a file or directory to the disk, after it has set the mode if one is given.
+    func flush(_ name: String, mode: Int?) throws {
         let opened = try openEntry(name, O_RDONLY)
         defer { close(opened) }
-        guard fchmod(opened, mode_t(mode)) == 0, fsync(opened) == 0 else { throw failure("changing", name) }
+        if let mode, fchmod(opened, mode_t(mode)) != 0 { throw failure("changing", name) }
+        guard fsync(opened) == 0 else { throw failure("writing", name) }
     }
 
     /// Creates an entry under a temporary name and renames it, so that it appears whole, with its mode and owner.
@@ -183,7 +188,9 @@ extension OpenDirectory {
         case .file, .other:
             let target = try openEntry(temporary, O_WRONLY | O_CREAT | O_EXCL)
             defer { close(target) }
-            try source?.directory.forEachPiece(of: source?.name ?? "") { piece in
+            // Each write to ceph-fuse is slow, whatever its size.
+            let size: Int = file.size > 64 << 10 ? 1 << 20 : 64 << 10
+            try source?.directory.forEachPiece(of: source?.name ?? "", size: size) { piece in
                 var rest = Array(piece)
                 while !rest.isEmpty {
                     let count = unsafe write(target, rest, rest.count)
@@ -192,17 +199,17 @@ extension OpenDirectory {
                 }
             }
         }
-        let user = uid_t(truncatingIfNeeded: file.user)
-        let group = gid_t(truncatingIfNeeded: file.group)
-        guard unsafe fchownat(descriptor, temporary, user, group, AT_SYMLINK_NOFOLLOW) == 0 else {
-            throw failure("changing the owner of", name)
-        }
+        try setOwner(of: temporary, user: file.user, group: file.group)
         if file.kind != .link { try setMode(file.mode, of: temporary) }
         guard unsafe renameat(descriptor, temporary, descriptor, Self.text(name)) == 0, fsync(descriptor) == 0 else {
             throw failure("replacing", name)
         }
-        // Opening a renamed file makes ceph-fuse release it. Other hosts would wait for it otherwise.
-        if file.kind == .file, let opened = try? openEntry(name, O_RDONLY) { close(opened) }
+        if file.kind == .file { handOver(name) }
+    }
+
+    /// Opens a renamed file, which makes ceph-fuse release it. Other hosts would wait for it otherwise.
+    func handOver(_ name: String) {
+        if let opened = try? openEntry(name, O_RDONLY) { close(opened) }
     }
 
     private func removeTemporary() {
@@ -222,6 +229,24 @@ extension OpenDirectory {
     func setAttribute(_ name: String, to bytes: [UInt8]) throws {
         guard unsafe fsetxattr(descriptor, name, bytes, bytes.count, 0) == 0, fsync(descriptor) == 0 else {
             throw failure("setting \(name) of", "")
+        }
+    }
+}
+
+/// Changes the directory without waiting for the disk, for work on many files.
+extension OpenDirectory {
+    func setOwner(of name: String, user: Int, group: Int) throws {
+        let uid = uid_t(truncatingIfNeeded: user)
+        let gid = gid_t(truncatingIfNeeded: group)
+        guard unsafe fchownat(descriptor, Self.text(name), uid, gid, AT_SYMLINK_NOFOLLOW) == 0 else {
+            throw failure("changing the owner of", name)
+        }
+    }
+
+    /// Renames an entry into a directory of the same file system, and replaces a file or link of that name.
+    func move(_ name: String, to other: OpenDirectory, named new: String) throws {
+        guard unsafe renameat(descriptor, Self.text(name), other.descriptor, Self.text(new)) == 0 else {
+            throw other.failure("replacing", new)
         }
     }
 }

@@ -74,12 +74,19 @@ extension Workflow {
     /// Returns the path of this version of Trivet on the host. A session uploads it if another version is installed.
     private func program(on host: Host) async throws -> String {
         try await connections.withAny([host], fallback: false) { session in
-            try await session.hosts.run(
-                Command("sh", ["-c", "readlink /proc/$PPID/exe"]),
-                on: session.name,
-                "finding the trivet program failed",
-                next: "trivet apply"
-            ).output.bytes(before: "\n")
+            try await session.hosts.program(on: session.name)
         }
+    }
+}
+
+extension HostAccess {
+    /// Returns the path of the program that serves the session with this host.
+    func program(on host: String) async throws -> String {
+        try await run(
+            Command("sh", ["-c", "readlink /proc/$PPID/exe"]),
+            on: host,
+            "finding the trivet program failed",
+            next: "trivet apply"
+        ).output.bytes(before: "\n")
     }
 }

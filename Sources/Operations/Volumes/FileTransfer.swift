@@ -1,4 +1,5 @@
 import Escaping
+import Hosts
 import Planning
 import Systems
 
@@ -22,6 +23,8 @@ struct FileTransfer: Sendable {
     struct Target: Sendable {
         var path: String
         var replaces: Bool
+        /// Whether the path is a directory that exists, into which the source is merged.
+        var isMerged = false
     }
 
     let programs: any Programs
@@ -55,17 +58,22 @@ struct FileTransfer: Sendable {
             otherwise: "\(destination.text(path)) exists, so nothing was copied",
             unless: existing == .missing
         )
-        return Target(path: path, replaces: existing != .missing)
+        return Target(path: path, replaces: existing != .missing, isMerged: existing == .directory)
     }
 
     /// Copies the files, and returns a summary for the operator.
-    func copy(to target: Target) async throws -> String {
+    ///
+    /// - Parameter program: the path of this version of Trivet at the destination.
+    func copy(to target: Target, program: String) async throws -> String {
         let sender = source.command(source.scripts.pack(source.path))
-        let script = destination.scripts.unpack(to: target.path, replaces: target.replaces, owner: owner)
-        let receiver = destination.command(script)
+        let receiver = try receiving(at: target, program: program)
         let pipeline = Command("sh", ["-c", #"eval "$1" | eval "$2""#, "trivet", "\(sender)", "\(receiver)"])
-        let report = FileTransferReport(line: dialogue.makeProgressLine())
-        let status = try await programs.follow(pipeline) { report.read($0) }
+        let report = FileTransferReport()
+        let status: Int32 = try await dialogue.withProgressLine("copying") { (ticker: ProgressTicker) in
+            try await programs.follow(pipeline) { (line: String) in
+                if let progress = report.read(line) { ticker.set(progress) }
+            }
+        }
         let result = report.finish()
         let route = "\(source.text(source.path)) to \(destination.text(target.path))"
         guard status == 0, let total = result.total else {
@@ -81,6 +89,21 @@ struct FileTransfer: Sendable {
             dialogue.say("warning: files changed while they were read; for a consistent copy, stop their writer first")
         }
         return "copied \(route): \(total)"
+    }
+
+    private func receiving(at target: Target, program: String) throws -> Command {
+        // A directory that is merged into may be a mount point, and a rename cannot cross one.
+        let scratch: String = LiveCopy.scratch(in: target.isMerged ? target.path : Paths.directory(of: target.path))
+        let request = ReceivedFiles(
+            scratch: scratch,
+            target: target.isMerged ? "." : Paths.name(of: target.path),
+            replaces: target.replaces,
+            isUpload: destination.volume != nil,
+            owner: owner
+        )
+        let job: Command = try request.command(program: program)
+        let script = destination.scripts.unpack(to: target.path, through: scratch, replaces: target.replaces, job: job)
+        return destination.command(script)
     }
 
     private func kinds(of paths: [String], at end: End) async throws -> [LiveCopy.Kind] {

@@ -1,47 +1,59 @@
-import Escaping
 import Estate
+import Hosts
 import Planning
 import Synchronization
+import Systems
 
-/// Turns the output of an upload or download into a progress line, messages and a total.
+/// Turns the output of an upload or download into progress, messages and a total.
 final class FileTransferReport: Sendable {
     struct Outcome: Sendable {
-        /// The number and size of the files, once all are in place.
+        /// The number and size of the files, once all have been checked.
         var total: String?
         var hasChanged = false
         var messages: [String] = []
         var omitted = 0
     }
 
-    /// The bytes in one of the records that tar counts.
-    private static let recordSize = 10_240
     private static let mostMessages = 20
     private let state = Mutex(Outcome())
-    private let line: any ProgressLine
 
-    init(line: any ProgressLine) { self.line = line }
+    /// Takes a line of output, and returns the progress that it reports.
+    func read(_ text: String) -> String? {
+        if let message = HostJobMessage<ReceivedFiles>(line: text) { return progress(in: message) }
+        if let bytes = TarRecords.bytes(in: text) { return "copying: \(ByteCount.text(bytes))" }
+        if text == "trivet-changed" { state.withLock { $0.hasChanged = true } } else { note(text) }
+        return nil
+    }
 
-    func read(_ text: String) {
-        let words = text.splitBytes(at: " ")
-        if let count = text.bytes(after: "trivet-records "), let records = UInt32(count) {
-            line.show("copying: \(ByteCount.text(Int(records) * Self.recordSize))")
-        } else if words.count == 3, words[0] == "trivet-copied", let files = Int(words[1]), let bytes = Int(words[2]) {
-            let total = "\(files) \(files == 1 ? "file" : "files"), \(ByteCount.text(bytes))"
-            state.withLock { $0.total = total }
-        } else if text == "trivet-changed" {
-            state.withLock { $0.hasChanged = true }
-        } else {
-            state.withLock { outcome in
-                outcome.messages.append(text.visible)
-                guard outcome.messages.count > Self.mostMessages else { return }
-                outcome.messages.removeFirst()
-                outcome.omitted += 1
+    private func progress(in message: HostJobMessage<ReceivedFiles>) -> String? {
+        if case .event(let event) = message {
+            switch event {
+            case .prepared(let files): return "writing to the disk: \(Self.text(files: files))"
+            case .moved(let entries): return "moving into place: \(Self.text(files: entries))"
+            case .leftOut(let text): note(text)
             }
+        } else if case .finished(let reply) = message {
+            let total = "\(Self.text(files: reply.files)), \(ByteCount.text(max(0, reply.bytes)))"
+            state.withLock { $0.total = total }
+        } else if case .failed(let failure) = message {
+            let words: String = failure.words.map { ": \($0)" } ?? ""
+            note(failure.what + words)
+        }
+        return nil
+    }
+
+    private static func text(files: Int) -> String { "\(files) \(files == 1 ? "file" : "files")" }
+
+    private func note(_ text: String) {
+        state.withLock { outcome in
+            outcome.messages.append(text.visible)
+            guard outcome.messages.count > Self.mostMessages else { return }
+            outcome.messages.removeFirst()
+            outcome.omitted += 1
         }
     }
 
     func finish() -> Outcome {
-        line.finish()
         var outcome = state.withLock { $0 }
         if outcome.omitted > 0 { outcome.messages.insert("\(outcome.omitted) earlier messages are not shown", at: 0) }
         return outcome

@@ -20,7 +20,7 @@ package struct VolumeFileCopy: Workflow {
 
     package func download(_ path: String, to destination: String) async throws {
         let local = try Self.localEnd(destination)
-        let source = try await volumeEnd(path)
+        let source = try await volumeEnd(path).end
         let transfer = FileTransfer(
             programs: programs,
             dialogue: dialogue,
@@ -30,7 +30,7 @@ package struct VolumeFileCopy: Workflow {
             needsDirectory: destination.hasByteSuffix("/")
         )
         let target = try await transfer.confirmTarget()
-        say(try await transfer.copy(to: target))
+        say(try await transfer.copy(to: target, program: OwnBinary.real))
     }
 
     /// Uploads under the estate's lock, so that no restore replaces the volume meanwhile.
@@ -45,7 +45,7 @@ package struct VolumeFileCopy: Workflow {
             )
         }
         let local = try Self.localEnd(source)
-        let destination = try await volumeEnd(path)
+        let (destination, server) = try await volumeEnd(path)
         let transfer = FileTransfer(
             programs: programs,
             dialogue: dialogue,
@@ -56,7 +56,10 @@ package struct VolumeFileCopy: Workflow {
             owner: owner
         )
         let target = try await transfer.confirmTarget()
-        try await change(volume, by: "trivet volume upload") { _ in try await transfer.copy(to: target) }
+        try await change(volume, by: "trivet volume upload") { (hosts: any OpenHosts) in
+            let program: String = try await hosts.program(on: server)
+            return try await transfer.copy(to: target, program: program)
+        }
     }
 
     private static func isOwner(_ text: String) -> Bool {
@@ -80,19 +83,20 @@ package struct VolumeFileCopy: Workflow {
         return FileTransfer.End(path: Paths.join(HostFile.followed(parent), Paths.name(of: absolute)))
     }
 
-    private func volumeEnd(_ path: String) async throws -> FileTransfer.End {
+    private func volumeEnd(_ path: String) async throws -> (end: FileTransfer.End, host: String) {
         let names: [String] = Paths.components(of: path).filter { $0 != "." }
         guard !names.contains("..") else {
             throw Failure(.invalid, "`\(path)` could lead out of the volume", next: "write the path without `..`")
         }
         let server = try await holder()
         let connector = workspace.connector
-        return FileTransfer.End(
+        let end = FileTransfer.End(
             path: (["."] + names).joined(separator: "/"),
             volume: volume,
             scripts: LiveCopy(volume: "\(VolumeConfig.root)/volumes/\(volume)"),
             command: { connector.command(for: server, script: $0) }
         )
+        return (end: end, host: server.name)
     }
 
     /// Chooses the host that stores or uses the volume, which sees the service's latest writes. Any host can reach an

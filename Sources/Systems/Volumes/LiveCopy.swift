@@ -1,5 +1,5 @@
 import Escaping
-import Planning
+package import Planning
 
 /// The scripts for one end of a copy into or out of a volume that is in use.
 package struct LiveCopy: Sendable {
@@ -20,13 +20,26 @@ package struct LiveCopy: Sendable {
     package func pack(_ path: String) -> String { script("pack", [path]) }
 
     /// Receives the output of ``pack(_:)``. It succeeds only if the sender did.
-    package func unpack(to path: String, replaces: Bool, owner: String?) -> String {
-        script("unpack", [path], replaces: replaces, owner: owner)
+    ///
+    /// - Parameters:
+    ///   - scratch: the path of the private directory that receives the files, from ``scratch(in:)``.
+    ///   - job: the command that finishes the received files. If `replaces` is true, it also moves them.
+    package func unpack(to path: String, through scratch: String, replaces: Bool, job: Command) -> String {
+        script("unpack", [path, scratch], replaces: replaces, job: job)
     }
 
-    private func script(_ function: String, _ paths: [String], replaces: Bool = false, owner: String? = nil) -> String {
+    /// Returns a new path for a private directory. Its name has the form that ``pack(_:)`` leaves out.
+    package static func scratch(in directory: String) -> String {
+        let sixDigits: Range<UInt32> = 60_466_176..<2_176_782_336
+        return "\(directory)/.trivet-transfer.\(String(UInt32.random(in: sixDigits), radix: 36))"
+    }
+
+    private func script(_ function: String, _ paths: [String], replaces: Bool = false, job: Command? = nil) -> String {
+        let line: String = job?.description ?? ""
+        let request: String = job?.input ?? ""
         let values: KeyValuePairs<String, String> = [
-            "VOLUME": volume ?? "", "REPLACE": replaces ? "yes" : "", "OWNER": owner ?? "",
+            "VOLUME": volume ?? "", "REPLACE": replaces ? "yes" : "", "RECORDS": TarRecords.options, "JOB": line,
+            "REQUEST": request,
         ]
         let text = "set -eu\n" + Self.file.script(function, paths, values: values)
         return volume == nil ? text : "exec unshare -m sh -c \(Quote.shell(text))"

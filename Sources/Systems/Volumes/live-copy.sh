@@ -20,9 +20,10 @@ enter() {
     cd "$VOLUME" || exit 1
 }
 
-# make_scratch DIRECTORY: creates a private directory that is removed when the script ends.
+# make_scratch PATH: creates a private directory that is removed when the script ends.
 make_scratch() {
-    scratch=$(mktemp -d "$1/.trivet-transfer.XXXXXX")
+    mkdir -m 700 "$1"
+    scratch=$1
     trap remove_scratch EXIT
     trap "exit 130" INT TERM HUP PIPE
 }
@@ -48,7 +49,7 @@ kinds() {
 # pack PATH: prints an archive in which the path is called `item`. A second archive with the file `complete` follows on
 # success, because tar accepts an archive that was cut off between two files.
 pack() {
-    make_scratch "$(realpath "${TMPDIR:-/tmp}")"
+    make_scratch "$(mktemp -u "$(realpath "${TMPDIR:-/tmp}")/.trivet-transfer.XXXXXX")"
     enter
     if [ -d "$1" ]; then
         cd "$1" || exit 1
@@ -57,7 +58,7 @@ pack() {
         cd "${1%/*}/" || exit 1
         set -- --transform "s,.*,item,S" --no-recursion --no-unquote "./${1##*/}"
     fi
-    tar -cf - --sparse --numeric-owner --mode ug-s "$@" < /dev/null || {
+    tar -cf - --blocking-factor 128 --sparse --numeric-owner --mode ug-s "$@" < /dev/null || {
         [ $? = 1 ] || exit 1
         echo trivet-changed >&2
     }
@@ -65,81 +66,23 @@ pack() {
     tar -cf - -C "$scratch" complete
 }
 
-# unpack PATH: receives the output of `pack` next to the path, and renames it once it is complete.
+# unpack PATH SCRATCH: receives the output of `pack` in a new directory, and renames it to the path once it is complete.
+# The command JOB, which reads REQUEST, does all the work that concerns single files.
 unpack() {
     enter
-    if is_directory "$1"; then make_scratch "$1"; else make_scratch "${1%/*}"; fi
+    make_scratch "$2"
     item=$scratch/item
     (
         cd "$scratch" || exit 1
         [ -z "$VOLUME" ] || umask 0
-        exec tar -xf - --ignore-zeros --no-same-owner --no-same-permissions --warning no-timestamp \
-            --checkpoint=100 --checkpoint-action "echo=trivet-records %u"
+        export TAR_OPTIONS="$RECORDS"
+        exec tar -xf - --ignore-zeros --no-same-owner --no-same-permissions --warning no-timestamp
     )
     [ -f "$scratch/complete" ] || fail "the source did not send all files"
     is_file "$item" || is_directory "$item" || fail "the source is no longer a file or directory"
-    [ -n "$VOLUME" ] || confine
-    find "$item" ! -type f ! -type d ! -type l -printf "left out the special file %P\n" -delete >&2
-    [ -z "$VOLUME$REPLACE" ] || find "$item" -type f -exec sync {} +
-    total=$(find "$item" -type f -printf "%s\n" | awk '{ sum += $1 } END { printf "%d %.0f", NR, sum }')
-    if [ -n "$REPLACE" ]; then
-        merge check_kinds "$item" "$1"
-        merge replace "$item" "$1"
-    else
-        set_owner "$item" "$1"
-        mv -nT "$item" "$1" || exists "$1"
-        ! exists "$item" || fail "$1 was created during the copy, and was not replaced"
-    fi
-    echo "trivet-copied $total" >&2
-}
-
-# Makes a download readable, and removes the links that could lead out of it. A target may have `..` only at its start,
-# because a `..` that follows another link can lead anywhere.
-confine() {
-    chmod -R u+rwX "$item"
-    find "$item" -type l -exec sh -ec '
-        for link; do
-            target=$(readlink "$link")/ rest=${link#"$0"/}
-            while [ "${target#../}" != "$target" ] && [ "${rest#*/}" != "$rest" ]; do
-                target=${target#../} rest=${rest#*/}
-            done
-            case $target in /* | ../* | */../*)
-                printf "left out the link %s, which could lead out of the copy\n" "${link#"$0"/}" >&2
-                rm "$link"
-            esac
-        done' "$item" {} +
-}
-
-# merge ACTION NEW OLD: descends into the directories that both trees have, and runs the action on all other new entries.
-merge() {
-    if is_directory "$2" && is_directory "$3"; then
-        for entry in "$2"/* "$2"/.[!.]* "$2"/..?*; do
-            if exists "$entry"; then merge "$1" "$entry" "$3/${entry##*/}"; fi
-        done
-    else
-        "$@"
-    fi
-}
-
-check_kinds() {
-    exists "$2" || return 0
-    if is_directory "$1" || is_directory "$2"; then fail "$2 is a directory at only one end, so nothing was replaced"; fi
-}
-
-replace() {
-    set_owner "$1" "$2"
-    if is_file "$1" && is_file "$2"; then chmod "$(stat -c %a "$2")" "$1"; chmod ug-s "$1"; fi
-    mv -fT "$1" "$2"
-}
-
-# set_owner NEW PATH: gives an upload to OWNER, or else to the owner of the file that it replaces or of its directory.
-set_owner() {
-    [ -n "$VOLUME" ] || return 0
-    if is_file "$2"; then model=$2; else model=${2%/*}; fi
-    inherited=$(stat -c %u:%g "$model")
-    case $OWNER in
-        "") chown -hR "$inherited" "$1" ;;
-        *:*) chown -hR "$OWNER" "$1" ;;
-        *) chown -hR "$OWNER:${inherited#*:}" "$1" ;;
-    esac
+    [ -n "$VOLUME" ] || chmod -R u+rwX "$item"
+    printf %s "$REQUEST" | eval "$JOB"
+    [ -z "$REPLACE" ] || return 0
+    mv -nT "$item" "$1" || exists "$1"
+    ! exists "$item" || fail "$1 was created during the copy, and was not replaced"
 }
