@@ -8,7 +8,15 @@ package protocol LocalDirectories: Sendable {
     func completion(of directory: String) -> String?
     func gitFacts(about files: FileListing, in directory: String) async -> GitFacts
     /// Runs a script on a host, and pipes a tar archive of these paths to it. The empty path is the directory itself.
-    func send(_ paths: [String], of directory: String, to script: String, on host: Host) async throws -> CommandResult
+    ///
+    /// - Parameter onBytes: receives the number of bytes that have arrived so far.
+    func send(
+        _ paths: [String],
+        of directory: String,
+        to script: String,
+        on host: Host,
+        onBytes: @escaping @Sendable (Int) -> Void
+    ) async throws -> CommandResult
 }
 
 /// What Git knows about some paths of a mounted directory. It is empty if Git does not manage the directory.

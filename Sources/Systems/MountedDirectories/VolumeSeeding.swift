@@ -60,7 +60,7 @@ package struct VolumeSeeding: ClusterStep {
             shell: ["bash", "-o", "pipefail"],
             input: lines.joined(),
             timeout: 3600
-        ).whileProgressing
+        )
     }
 
     private var isShared: Bool { design.estate.storage.engine == .ceph }
@@ -152,8 +152,15 @@ package struct VolumeSeeding: ClusterStep {
     }
 
     package func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
-        let volume = action.directory.volume
         if action.isForMountPoints { return try await makeMountPoints(action, work) }
+        let first: String = ProgressTicker.copying + "connecting"
+        try await ProgressTicker.run(first, every: ProgressTicker.lineInterval, show: work.report) { ticker in
+            try await copyFiles(action, work, ticker)
+        }
+    }
+
+    private func copyFiles(_ action: Action, _ work: StepContext, _ ticker: ProgressTicker) async throws {
+        let volume = action.directory.volume
         guard let host = design.estate.host(named: action.copy.host), let seed = volume.seed,
             let content = action.directory.local
         else { return }
@@ -163,10 +170,16 @@ package struct VolumeSeeding: ClusterStep {
         let outcome = action.copy.outcome
         let edited: [String]? = outcome.map { $0.edits.filter(\.needsContent).map(\.path) }
         let paths: [String] = edited ?? ([""] + content.files.keys.sorted())
-        let sent = try await local.send(paths, of: seed, to: Self.file.script("unpack", place), on: host)
+        let sizes: [Int] = paths.map { TarRecords.archivedSize(of: content.files[$0]?.size ?? 0) }
+        let total: Int = sizes.reduce(0, +)
+        let script: String = Self.file.script("unpack", place, values: ["RECORDS": TarRecords.options])
+        let sent = try await local.send(paths, of: seed, to: script, on: host) { (bytes: Int) in
+            ticker.set("\(ProgressTicker.copying)\(ByteCount.text(min(bytes, total))) of \(ByteCount.text(total))")
+        }
         guard sent.succeeded else {
             throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next)
         }
+        ticker.set("\(ProgressTicker.copying)writing \(ByteCount.text(total)) to the disk")
         let revision = action.directory.revision
         var request = VolumeFilesRequest.prepare(volume: volume.name, record: content.record, revision: revision)
         if let outcome {

@@ -5,10 +5,8 @@
 # send DIRECTORY COMMAND…: pipes a tar archive of the paths on standard input into COMMAND. The paths have tar's escapes.
 # Runs on the operator's machine, with `pipefail` set.
 send() {
-    directory=$1
-    shift
-    tar -C "$directory" --numeric-owner --sparse --exclude=secrets.yaml.age --exclude=.gitkeep --exclude=.git \
-        --no-recursion -cf - -T - | "$@"
+    tar -C "$1" --numeric-owner --sparse --exclude=secrets.yaml.age --exclude=.gitkeep --exclude=.git \
+        --blocking-factor 128 --no-recursion -cf - -T - | { shift; "$@"; }
 }
 
 # arrive ROOT ENGINE: changes to the storage root, checks that CephFS is mounted, and creates the working directories.
@@ -19,7 +17,7 @@ arrive() {
     mkdir -p -m 700 .making volumes
 }
 
-# stage ROOT ENGINE VOLUME: creates an empty staging directory.
+# stage ROOT ENGINE VOLUME: creates an empty staging directory, and sets `staging` to its path.
 stage() {
     arrive "$1" "$2"
     for one in ".replacing/$3"/*; do
@@ -27,14 +25,15 @@ stage() {
         echo "the replacement of $3 was interrupted: repeat that command, or see \`trivet volume replace --help\`" >&2
         exit 1
     done
-    rm -rf --one-file-system ".making/seed-$3"
-    mkdir -m 755 ".making/seed-$3"
+    staging=.making/seed-$3
+    rm -rf --one-file-system "$staging"
+    mkdir -m 755 "$staging"
 }
 
 # unpack ROOT ENGINE VOLUME: extracts a tar archive from standard input into the staging directory.
 unpack() {
     stage "$@"
-    tar -C ".making/seed-$3" --numeric-owner -xpf - || { rm -rf --one-file-system ".making/seed-$3"; exit 1; }
+    TAR_OPTIONS=$RECORDS tar -C "$staging" --numeric-owner -xpf - || { rm -rf --one-file-system "$staging"; exit 1; }
 }
 
 # publish ROOT ENGINE VOLUME OWNER: renames the staging directory to the volume, unless the volume exists.

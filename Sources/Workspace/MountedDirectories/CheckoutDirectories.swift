@@ -39,8 +39,15 @@ struct CheckoutDirectories: LocalDirectories {
         return await GitDirectory(path: workspace.absolute(directory)).facts(about: files)
     }
 
-    func send(_ paths: [String], of directory: String, to script: String, on host: Host) async throws -> CommandResult {
+    func send(
+        _ paths: [String],
+        of directory: String,
+        to script: String,
+        on host: Host,
+        onBytes: @escaping @Sendable (Int) -> Void
+    ) async throws -> CommandResult {
         let receiver = workspace.connector.command(for: host, script: script)
-        return try await Shell.run(VolumeSeeding.sending(paths, of: workspace.absolute(directory), to: receiver))
+        let command = VolumeSeeding.sending(paths, of: workspace.absolute(directory), to: receiver)
+        return try await SeedTransfer(onBytes: onBytes).run(command)
     }
 }

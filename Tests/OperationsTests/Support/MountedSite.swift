@@ -103,9 +103,16 @@ struct MountedSite: HostAccess, LocalDirectories {
         )
     }
 
-    func send(_ paths: [String], of directory: String, to script: String, on host: Host) async throws -> CommandResult {
+    func send(
+        _ paths: [String],
+        of directory: String,
+        to script: String,
+        on host: Host,
+        onBytes: @escaping @Sendable (Int) -> Void
+    ) async throws -> CommandResult {
         let receiver = Command("sh", ["-c", rooted(script)])
-        return try await Shell.run(VolumeSeeding.sending(paths, of: files[directory], to: receiver))
+        let command = VolumeSeeding.sending(paths, of: files[directory], to: receiver)
+        return try await SeedTransfer(onBytes: onBytes).run(command)
     }
 
     private func rooted(_ text: String) -> String { text.replacingBytes(VolumeConfig.root, with: files["host"]) }
