@@ -3,15 +3,14 @@ package import Platform
 package import Systems
 
 package enum LogsAPI {
-    /// Streams the logs of all hosts in the order of time, or only those of this host with `local=true`. An empty line
-    /// shows that the agent is still working.
-    package static let stream = AgentRoute<NoContent, JSONLines<LogMessage>>(.get, "/v1/estate/logs")
+    /// Streams the logs of all hosts in the order of time, or only those of this host with `local=true`.
+    package static let stream = AgentRoute<NoContent, LogRecords>(.get, "/v1/estate/logs")
     /// Does the same for the containers of `stacks`. An agent that would ignore this parameter lacks the path.
-    package static let streamOfStacks = AgentRoute<NoContent, JSONLines<LogMessage>>(.get, "/v1/estate/stack-logs")
+    package static let streamOfStacks = AgentRoute<NoContent, LogRecords>(.get, "/v1/estate/stack-logs")
     /// Returns the last `tail` lines of a task. Only a Swarm manager can tell on which host they are.
     package static let lastLines = AgentRoute<NoContent, [String]>(.get, "/v1/tasks/:id/last-lines")
 
-    package static func request(for query: LogQuery) -> AgentRoute<NoContent, JSONLines<LogMessage>> {
+    package static func request(for query: LogQuery) -> AgentRoute<NoContent, LogRecords> {
         var route = stream
         if let stacks = query.stacks { route = streamOfStacks.query("stacks", stacks.joined(separator: ",")) }
         route = route.query("names", query.names.joined(separator: ",")).query("host", query.host)
@@ -56,12 +55,4 @@ package enum LogMessage: Sendable, Equatable, Codable {
     case searched(result: LogSearchResult)
     /// Replaces the rest of a host's messages.
     case missing(host: String, reason: String, time: Int)
-
-    /// Decodes one line of the stream. Returns nil for an empty or unknown one.
-    package init?(json: some Collection<UInt8>) {
-        guard !json.isEmpty, let message = try? JSONDecoder().decode(LogMessage.self, from: Data(json)) else {
-            return nil
-        }
-        self = message
-    }
 }

@@ -192,8 +192,8 @@ enum LimitedEstate {
                 time: "2026-01-01T00:00:00Z",
                 text: "a \(container.image) line"
             )
-            let json: Data = try JSONEncoder().encode(LogMessage.line(entry: entry, container: container.id))
-            text += String(decoding: json, as: UTF8.self) + "\n"
+            let records: [UInt8] = try LogRecords.encode([LogMessage.line(entry: entry, container: container.id)])
+            text += String(decoding: records, as: UTF8.self)
         }
         return text
     }

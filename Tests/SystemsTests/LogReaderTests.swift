@@ -141,6 +141,15 @@ struct LogTimeTests {
         #expect(LogTime(asked: text, now: Date(timeIntervalSince1970: 0)) == nil)
     }
 
+    @Test(arguments: [
+        "2026-12-22T22:04:27.123456789Z", "2028-02-29T23:04:27.000000001+01:00", "2026-12-22T22:04:27.1Z", "",
+        "2026-01-01T00:00:00.999999999-09:30", "2026-02-30T10:00:00.000000000Z", "2026-12-22T22:04:27.123456789Zx",
+        "2026-12-22T24:04:27.123456789Z", "9999-12-22T22:04:27.123456789Z", "2026-12-22T22:04:27.123456789+0100",
+    ])
+    func `the fast parser for Docker's times agrees with the general one`(text: String) {
+        #expect(LogTime.stamp(text) == LogTime(text))
+    }
+
     @Test func `a line's time is shown to the millisecond`() {
         #expect(LogTime("2026-12-22T22:04:27.003456789Z")?.text == "2026-12-22T22:04:27.003Z")
     }

@@ -92,7 +92,7 @@ struct LimitedHandlers: Sendable {
         guard let chunks = try? await agent.open(LogsAPI.request(for: query).target) else { throw Self.unavailable }
         return Response(
             status: .ok,
-            headers: [.contentType: "application/x-ndjson"],
+            headers: [.contentType: LogRecords.contentType],
             body: ResponseBody { writer in
                 var checked = TaskClock.now
                 // A quiet log sends an empty line several times a second.

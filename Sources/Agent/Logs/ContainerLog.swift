@@ -82,7 +82,7 @@ struct ContainerLog {
         var count = 0
         let lines = try await open(depth)
         for try await line in lines {
-            guard let time = LogTime(line.time) else {
+            guard let time = LogTime.stamp(line.time) else {
                 // Only Docker's own errors have no time.
                 if !line.text.isEmpty { await sink.add(.remark(text: Self.problem(of: container, line.text))) }
                 continue
@@ -114,7 +114,7 @@ struct ContainerLog {
             var hasReachedStart = false
             for try await line in try await open(depth) {
                 sink.noteProgress()
-                guard let time = LogTime(line.time) else { continue }
+                guard let time = LogTime.stamp(line.time) else { continue }
                 if let since = query.range.since, time < since { hasReachedStart = true }
                 if let until = query.range.until, time > until.moved(by: 1) { break }
                 guard query.range.contains(time) else { continue }

@@ -34,9 +34,10 @@ struct EstateLogs: Sendable {
                 patience: patience,
                 complaint: Self.complaint(about: peer.name),
                 read: { [peers] sink in
-                    try await peers.stream(from: peer, target) { line in
-                        guard let message = LogMessage(json: line) else { return sink.noteProgress() }
-                        await sink.add(message)
+                    var parser = LogRecordParser()
+                    try await peers.stream(from: peer, target) { chunk in
+                        let messages: [LogMessage] = parser.messages(in: chunk)
+                        await sink.add(contentsOf: messages)
                     }
                 }
             )

@@ -67,9 +67,7 @@ struct HostLogs: Sendable {
             if let until = query.range.until, container.creation > until { continue }
             sources.append(source(for: container, query))
         }
-        try await LogMerger(sources).forEachBatch { batch in
-            for message in batch { await sink.add(message) }
-        }
+        try await LogMerger(sources).forEachBatch { batch in await sink.add(contentsOf: batch) }
     }
 
     private func source(for container: ContainerStatus, _ query: LogQuery) -> LogMerger.Source {

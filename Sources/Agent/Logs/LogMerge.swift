@@ -7,7 +7,7 @@ import Systems
 /// Each log arrives in order, so a message is due once every unfinished log has reached its time.
 struct LogMerge: Sendable {
     /// A log pauses when this many bytes are waiting.
-    static let capacity = 1 << 16
+    static let capacity = 1 << 17
     /// Beyond this number, a log is opened only when its lines are next. Each open log holds a connection to Docker.
     static let openLimit = 32
 
@@ -55,7 +55,7 @@ struct LogMerge: Sendable {
         var time: Int = logs[index].newest
         var size = 200
         if case .line(let entry, _) = message {
-            time = max(time, LogTime(entry.time)?.nanoseconds ?? 0)
+            time = max(time, LogTime.stamp(entry.time)?.nanoseconds ?? 0)
             size += entry.text.utf8.count
         }
         logs[index].newest = time
@@ -79,14 +79,18 @@ struct LogMerge: Sendable {
     mutating func take() -> [LogMessage] {
         let horizon: Int = logs.filter { $0.phase != .ended }.map { $0.newest }.min() ?? Int.max
         var due: [Queued] = []
+        var isSorted = true
         for index in logs.indices {
             let count: Int = logs[index].queue.firstIndex { $0.time > horizon } ?? logs[index].queue.count
-            let part = Array(logs[index].queue.prefix(count))
+            guard count > 0 else { continue }
+            let first: Int = due.count
+            due.append(contentsOf: logs[index].queue[..<count])
+            if first > 0, due[first - 1].time > due[first].time { isSorted = false }
             logs[index].queue.removeFirst(count)
-            logs[index].bytes -= part.reduce(0) { $0 + $1.size }
-            due += part
+            for position in first..<due.count { logs[index].bytes -= due[position].size }
         }
         // The sort is stable, which keeps the parts of a long line in order.
-        return due.sorted { $0.time < $1.time }.map { $0.message }
+        if !isSorted { due.sort { $0.time < $1.time } }
+        return due.map { $0.message }
     }
 }

@@ -21,7 +21,10 @@ final class LogMerger: Sendable {
         fileprivate let index: Int
 
         /// Queues a message, and waits while the reader is behind.
-        func add(_ message: LogMessage) async { await merger.add(message, from: index) }
+        func add(_ message: LogMessage) async { await merger.add([message], from: index) }
+
+        /// Queues several messages. Even an empty list shows that the source is working.
+        func add(contentsOf messages: [LogMessage]) async { await merger.add(messages, from: index) }
 
         /// Shows that the source is working, although it has no message.
         func noteProgress() { merger.state.withLock { $0.merge.noteProgress(of: index) } }
@@ -36,6 +39,8 @@ final class LogMerger: Sendable {
         var merge: LogMerge
         var waiters: [Waiter] = []
         var hasTicked = true
+        /// The number of times that messages were added in the current interval.
+        var additions = 0
     }
 
     private struct Step: Sendable {
@@ -48,6 +53,10 @@ final class LogMerger: Sendable {
 
     /// Silence is counted in these intervals, so that a pause of this process does not count against a source.
     static let interval = Duration.milliseconds(250)
+
+    /// The number of additions in each interval that are passed on at once. Later ones wait for a full queue or the
+    /// interval's end, so that a busy log travels in large batches.
+    private static let promptAdditions = 32
 
     private let sources: [Source]
     private let state: Mutex<State>
@@ -124,7 +133,10 @@ final class LogMerger: Sendable {
                 let silence: Duration = Self.interval * ticks
                 if silence > TimeoutFactor.stretch(patience) { end(index, because: "it does not respond") }
             }
-            state.withLock { $0.hasTicked = true }
+            state.withLock { state in
+                state.hasTicked = true
+                state.additions = 0
+            }
             news.raise()
         }
     }
@@ -138,15 +150,18 @@ final class LogMerger: Sendable {
         news.raise()
     }
 
-    private func add(_ message: LogMessage, from index: Int) async {
-        let waiter = state.withLock { state -> Waiter? in
-            state.merge.add(message, from: index)
-            guard state.merge.isFull(index) else { return nil }
+    private func add(_ messages: [LogMessage], from index: Int) async {
+        let (waiter, isPrompt) = state.withLock { state -> (Waiter?, Bool) in
+            state.merge.noteProgress(of: index)
+            guard !messages.isEmpty else { return (nil, false) }
+            for message in messages { state.merge.add(message, from: index) }
+            state.additions += 1
+            guard state.merge.isFull(index) else { return (nil, state.additions <= Self.promptAdditions) }
             let waiter = Waiter(index: index)
             state.waiters.append(waiter)
-            return waiter
+            return (waiter, true)
         }
-        news.raise()
+        if isPrompt { news.raise() }
         if let waiter { await waiter.room.raised() }
     }
 }

@@ -1,6 +1,5 @@
 import AgentAPI
 import Engines
-import FoundationEssentials
 import HTTPTypes
 import Hummingbird
 import NIOCore
@@ -30,10 +29,7 @@ struct LogsPart: AgentPart {
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) { addStream(LogsAPI.stream, to: router) }
 
-    private func addStream(
-        _ route: AgentRoute<NoContent, JSONLines<LogMessage>>,
-        to router: Router<BasicRequestContext>
-    ) {
+    private func addStream(_ route: AgentRoute<NoContent, LogRecords>, to router: Router<BasicRequestContext>) {
         router.serveRaw(route) { call in
             guard let query = LogsAPI.read({ call.query($0) }) else {
                 throw AgentResponses.Refusal(.badRequest, "the request for logs is not valid; see `trivet logs --help`")
@@ -42,7 +38,7 @@ struct LogsPart: AgentPart {
             let body = call.request.body
             return Response(
                 status: .ok,
-                headers: [.contentType: "application/x-ndjson"],
+                headers: [.contentType: LogRecords.contentType],
                 body: ResponseBody { writer in
                     try await send(merger, of: body, to: &writer)
                     try await writer.finish(nil)
@@ -64,19 +60,10 @@ struct LogsPart: AgentPart {
         to writer: inout any ResponseBodyWriter
     ) async throws {
         try await body.consumeWithCancellationOnInboundClose { _ in
-            try await merger.forEachBatch { batch in try await writer.write(Self.lines(batch)) }
+            try await merger.forEachBatch { batch in
+                let records: [UInt8] = try LogRecords.encode(batch)
+                try await writer.write(ByteBuffer(bytes: records))
+            }
         }
-    }
-
-    /// Encodes one message per line. An empty batch becomes an empty line.
-    private static func lines(_ batch: [LogMessage]) throws -> ByteBuffer {
-        guard !batch.isEmpty else { return ByteBuffer(string: "\n") }
-        let encoder = JSONEncoder()
-        var buffer = ByteBuffer()
-        for message in batch {
-            buffer.writeBytes(try encoder.encode(message))
-            buffer.writeString("\n")
-        }
-        return buffer
     }
 }

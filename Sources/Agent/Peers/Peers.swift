@@ -127,7 +127,7 @@ struct Peers: Sendable {
         )
     }
 
-    /// Calls `take` with each line of a response as it arrives. It throws a ``Failure`` unless the response is whole.
+    /// Calls `take` with each chunk of a response as it arrives. It throws a ``Failure`` unless the response is whole.
     func stream(from peer: Peer, _ path: String, _ take: ([UInt8]) async -> Void) async throws {
         do {
             let response = try await wire(to: peer, .seconds(5)).open(path)
@@ -137,7 +137,7 @@ struct Peers: Sendable {
             guard response.status == 200 else {
                 throw Failure(description: "its agent responded with HTTP \(response.status)")
             }
-            try await response.body.forEachLine(take)
+            for try await chunk in response.body { await take(Array(buffer: chunk)) }
         } catch let failure as Failure {
             throw failure
         } catch Wire.Failure.timedOut {

@@ -12,6 +12,13 @@ struct LogHistory: Sendable {
         var last: [String: LogTime] = [:]
         /// The value of `last` when the current stream began.
         var known: [String: LogTime] = [:]
+
+        /// Records a line, and returns false if an earlier stream has already delivered it.
+        mutating func admit(_ time: LogTime, of container: String) -> Bool {
+            if let delivered = known[container], time <= delivered { return false }
+            if let newer = last.updateValue(time, forKey: container), newer > time { last[container] = newer }
+            return true
+        }
     }
 
     private struct Line {
@@ -33,6 +40,8 @@ struct LogHistory: Sendable {
     private var kept: [String: [Line]] = [:]
     private var remarks: [LogEntry] = []
     private var count = 0
+    /// The origin of the line that was kept last. Most lines share it with their predecessor.
+    private var latest: (source: String, service: String) = ("", "")
     private var hosts: [String: Host] = [:]
 
     init(tail: Int?) { self.tail = tail }
@@ -81,19 +90,18 @@ struct LogHistory: Sendable {
             hosts[name, default: Host(start: LogTime(nanoseconds: time))].isMissing = true
             return LogEntry(remark: "lines from \(name) are missing: \(reason)")
         case .line(let entry, let container):
-            guard let time = LogTime(entry.time) else { return entry }
-            if let known = hosts[entry.host]?.known[container], time <= known { return nil }
-            let last: LogTime = max(time, hosts[entry.host]?.last[container] ?? time)
-            hosts[entry.host]?.last[container] = last
-            return entry
+            guard let time = LogTime.stamp(entry.time) else { return entry }
+            let isNew: Bool? = hosts[entry.host]?.admit(time, of: container)
+            return isNew == false ? nil : entry
         case .remark(let text): return LogEntry(remark: text)
         case .searched: return nil
         }
     }
 
     private mutating func keep(_ entry: LogEntry, tail: Int) {
-        guard let time = LogTime(entry.time) else { return remarks.append(entry) }
-        let service = Self.service(of: entry.source)
+        guard let time = LogTime.stamp(entry.time) else { return remarks.append(entry) }
+        if entry.source != latest.source { latest = (entry.source, Self.service(of: entry.source)) }
+        let service: String = latest.service
         count += 1
         kept[service, default: []].append(Line(time: time, number: count, entry: entry))
         guard let lines = kept[service], lines.count / 2 > max(tail, 500) else { return }

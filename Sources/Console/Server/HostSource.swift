@@ -33,17 +33,17 @@ struct HostSource: ConsoleSource {
     }
 
     private func lines(_ path: String, _ hear: @escaping LogReader.MessageHandler) async throws {
-        var rest: [UInt8] = []
+        var parser = LogRecordParser()
         let response = try await agent.open(prefix + path, headers: headers)
+        guard response.status != 404 else {
+            throw Planning.Failure(.refused, "the agent runs an older version of Trivet", next: "trivet apply")
+        }
         guard response.status == 200 else {
             let words = String(buffer: try await response.body.collect(upTo: 1 << 16))
             throw Planning.Failure(.failed, "the agent responded with HTTP \(response.status)", words: words)
         }
         for try await chunk in response.body {
-            rest += chunk.readableBytesView
-            guard let end = rest.lastIndex(of: 0x0a) else { continue }
-            let messages: [LogMessage] = rest[..<end].split(separator: 0x0a).compactMap { LogMessage(json: $0) }
-            rest.removeSubrange(...end)
+            let messages: [LogMessage] = parser.messages(in: Array(buffer: chunk))
             await hear(messages)
         }
     }

@@ -60,8 +60,13 @@ struct LogSelection: Sendable {
     func file(_ lines: [LogEntry]) -> String {
         var text = ""
         for line in notingLimit(lines) {
-            let parts: [String] = [line.time, line.source, line.host, line.text]
-            text += parts.filter { !$0.isEmpty }.joined(separator: " ") + "\n"
+            var separator = ""
+            for part in [line.time, line.source, line.host, line.text] where !part.isEmpty {
+                text += separator
+                text += part
+                separator = " "
+            }
+            text += "\n"
         }
         return text
     }

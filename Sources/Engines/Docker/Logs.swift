@@ -30,16 +30,22 @@ extension Docker {
         package var text: String
 
         /// Parses a line of the form `TIME text`.
-        static func parse(_ text: String, isError: Bool) -> LogLine {
-            var rest = Substring(text)
-            while rest.last?.isNewline == true { rest.removeLast() }
+        static func parse(_ frame: LogFrames.Frame) -> LogLine {
+            let bytes: ByteBufferView = frame.bytes.readableBytesView
+            let start: Int = bytes.startIndex
+            var end: Int = bytes.endIndex
+            while end > start, bytes[end - 1] == 0x0a || bytes[end - 1] == 0x0d { end -= 1 }
+            let line: ByteBufferView = bytes[start..<end]
             // Docker's own messages, such as about a damaged log file, have no timestamp.
-            guard rest.first?.isNumber == true else { return LogLine(isError: isError, time: "", text: String(rest)) }
-            let time = rest.utf8.prefix { $0 != 0x20 }
+            guard let first = line.first, first >= 0x30, first <= 0x39 else {
+                return LogLine(isError: frame.isError, time: "", text: String(decoding: line, as: UTF8.self))
+            }
+            let space: Int = line.firstIndex(of: 0x20) ?? end
+            let textStart: Int = Swift.min(space + 1, end)
             return LogLine(
-                isError: isError,
-                time: String(decoding: time, as: UTF8.self),
-                text: String(decoding: rest.utf8.dropFirst(time.count + 1), as: UTF8.self)
+                isError: frame.isError,
+                time: String(decoding: bytes[start..<space], as: UTF8.self),
+                text: String(decoding: bytes[textStart..<end], as: UTF8.self)
             )
         }
     }
@@ -67,7 +73,7 @@ extension Docker {
             }
 
             private func line(_ frame: LogFrames.Frame) -> LogLine {
-                .parse(String(buffer: frame.bytes), isError: frame.isError)
+                LogLine.parse(frame)
             }
         }
     }

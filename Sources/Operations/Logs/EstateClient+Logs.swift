@@ -60,12 +60,15 @@ private final class LogConnection: Sendable {
     private func read(_ target: String, _ hear: @escaping LogReader.MessageHandler) async throws {
         state.withLock { $0.streams += 1 }
         defer { state.withLock { $0.streams -= 1 } }
+        let parser = Mutex(LogRecordParser())
         try await session.hosts.stream(AgentRequest("GET", target), on: session.name) { chunk in
             self.state.withLock { state in
                 state.busy += 1
                 state.quietTicks = 0
             }
-            await hear(chunk.utf8.split(separator: 0x0a).compactMap { LogMessage(json: $0) })
+            let bytes: [UInt8] = Array(chunk.utf8)
+            let messages: [LogMessage] = parser.withLock { $0.messages(in: bytes) }
+            await hear(messages)
             self.state.withLock { $0.busy -= 1 }
         }
     }

@@ -19,7 +19,7 @@ package struct LogSearchResult: Sendable, Equatable, Codable {
 
     package mutating func merge(_ other: LogSearchResult, limit: Int) {
         var timed: [(time: Int, line: LogEntry)] = []
-        for line in lines + other.lines { timed.append((LogTime(line.time)?.nanoseconds ?? 0, line)) }
+        for line in lines + other.lines { timed.append((LogTime.stamp(line.time)?.nanoseconds ?? 0, line)) }
         timed.sort { $0.time < $1.time }
         lines = timed.suffix(limit).map { $0.line }
         hasMore = hasMore || other.hasMore || timed.count > limit

@@ -36,6 +36,21 @@ package struct LogTime: Sendable, Hashable, Comparable {
         }
     }
 
+    /// Parses the time of a log line. It is much faster than the initializer for the fixed width that Docker writes.
+    package static func stamp(_ text: String) -> LogTime? { fixedWidth(text) ?? LogTime(text) }
+
+    private static func fixedWidth(_ text: String) -> LogTime? {
+        var digits = FixedDigits(rest: text.utf8.makeIterator())
+        guard let year = digits.take(4, "-"), let month = digits.take(2, "-"), let day = digits.take(2, "T"),
+            let hour = digits.take(2, ":"), let minute = digits.take(2, ":"), let seconds = digits.take(2, "."),
+            let fraction = digits.take(9), let zone = digits.zone(), digits.rest.next() == nil,
+            let days = Scanner.daysSince1970(year, month, day), hour < 24, minute < 60, seconds <= 60
+        else { return nil }
+        let time: Int = hour * 3600 + minute * 60 + seconds
+        let whole: Int = days * 86_400 + time - zone
+        return LogTime(nanoseconds: max(0, whole * Self.second + fraction))
+    }
+
     package static func < (left: LogTime, right: LogTime) -> Bool { left.nanoseconds < right.nanoseconds }
 
     package func moved(by seconds: Int) -> LogTime {
@@ -61,7 +76,38 @@ package struct LogTime: Sendable, Hashable, Comparable {
     private static let second = 1_000_000_000
 }
 
-/// Parses a timestamp byte by byte. It must be fast, because a log can have millions of lines.
+/// Reads numbers of a known width without allocating memory, because a log can have millions of lines.
+private struct FixedDigits {
+    var rest: String.UTF8View.Iterator
+
+    mutating func take(_ count: Int) -> Int? {
+        var value = 0
+        for _ in 0..<count {
+            guard let byte = rest.next(), byte >= 0x30, byte <= 0x39 else { return nil }
+            value = value * 10 + Int(byte - 0x30)
+        }
+        return value
+    }
+
+    /// Reads a number and the sign that must follow it.
+    mutating func take(_ count: Int, _ sign: Unicode.Scalar) -> Int? {
+        guard let value = take(count), rest.next() == UInt8(ascii: sign) else { return nil }
+        return value
+    }
+
+    /// Reads a time zone, and returns its offset from UTC in seconds.
+    mutating func zone() -> Int? {
+        guard let sign = rest.next() else { return nil }
+        if sign == UInt8(ascii: "Z") { return 0 }
+        let isBehind: Bool = sign == UInt8(ascii: "-")
+        guard isBehind || sign == UInt8(ascii: "+"), let hours = take(2, ":"), let minutes = take(2) else { return nil }
+        guard hours < 24, minutes < 60 else { return nil }
+        let offset: Int = hours * 3600 + minutes * 60
+        return isBehind ? -offset : offset
+    }
+}
+
+/// Parses a timestamp byte by byte.
 private struct Scanner {
     private var rest: [UInt8].SubSequence
 
@@ -84,8 +130,13 @@ private struct Scanner {
 
     /// Parses `YYYY-MM-DD`, and returns the days since 1970.
     mutating func day() -> Int? {
-        guard let year = number(4...4), take("-"), let month = number(2...2), take("-"), let day = number(2...2),
-            (1970...2261).contains(year), (1...12).contains(month), (1...Self.days(month, year)).contains(day)
+        guard let year = number(4...4), take("-"), let month = number(2...2), take("-"), let day = number(2...2)
+        else { return nil }
+        return Self.daysSince1970(year, month, day)
+    }
+
+    static func daysSince1970(_ year: Int, _ month: Int, _ day: Int) -> Int? {
+        guard (1970...2261).contains(year), (1...12).contains(month), (1...Self.days(month, year)).contains(day)
         else { return nil }
         // Years are counted from March, so that a leap day comes last.
         let years = month > 2 ? year : year - 1
@@ -96,7 +147,10 @@ private struct Scanner {
 
     private static func days(_ month: Int, _ year: Int) -> Int {
         if month == 2 { return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28 }
-        return [4, 6, 9, 11].contains(month) ? 30 : 31
+        switch month {
+        case 4, 6, 9, 11: return 30
+        default: return 31
+        }
     }
 
     /// Parses `HH:MM` or `HH:MM:SS`, and returns the seconds since midnight.
