@@ -18,6 +18,20 @@ import Testing
         #expect(file.content.shown == "a=[secret s]")
     }
 
+    @Test(arguments: ["", "a\t\"caf\u{e9}\"\u{0}\n"])
+    func `a chunk of a response travels as it is, without JSON`(text: String) throws {
+        let frame: [UInt8] = try Frame.encodeReply(Numbered<SessionReply>(70_000, SessionReply.chunk(text)))
+        #expect(try Frame.length(frame.prefix(4)) == frame.count - 4)
+        #expect(Array(frame.dropFirst(9)) == Array(text.utf8))
+        let back: Numbered<SessionReply> = try Frame.decodeReply(Array(frame.dropFirst(4)))
+        guard case .chunk(let received) = back.message else {
+            Issue.record("it is something else")
+            return
+        }
+        #expect(back.number == 70_000)
+        #expect(received == text)
+    }
+
     @Test func `stray text in a session is rejected as a frame header`() {
         #expect(throws: Failure.self) { try Frame.length(Array("Welc".utf8)) }
     }

@@ -38,7 +38,7 @@ import Testing
         var all: [Numbered<SessionReply>] = []
         while rest.count >= 4 {
             let length = try Frame.length(rest.prefix(4))
-            all.append(try Frame.decode(Array(rest.dropFirst(4).prefix(length))))
+            all.append(try Frame.decodeReply(Array(rest.dropFirst(4).prefix(length))))
             rest = rest.dropFirst(4 + length)
         }
         return all

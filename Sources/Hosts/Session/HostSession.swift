@@ -318,7 +318,7 @@ package final class HostSession: Sendable {
         guard let head = try await reader.take(4), let body = try await reader.take(try Frame.length(head)) else {
             return nil
         }
-        return try Frame.decode(body)
+        return try Frame.decodeReply(body)
     }
 }
 

@@ -187,8 +187,8 @@ private final class FrameWriter: Sendable {
 
     init(_ descriptor: Int32) { self.descriptor = descriptor }
 
-    func write(_ message: some Encodable) throws {
-        let frame = try Frame.encode(message)
+    func write(_ reply: Numbered<SessionReply>) throws {
+        let frame = try Frame.encodeReply(reply)
         try turn.withLock { _ in
             var sent = 0
             while sent < frame.count {
