@@ -33,6 +33,22 @@ import Testing
         #expect(stub.requests.last?.target.contains("tail=10") == true)
     }
 
+    @Test func `a terminal's endless line is passed on in parts that keep its time`() async throws {
+        let text: String = "1 " + String(repeating: "x", count: 2_000_000) + "\n"
+        let (stub, docker) = DockerTests.docker { _ in .stream(Array(text.utf8)) }
+        defer { stub.stop() }
+        var times: Set<String> = []
+        var sizes: [Int] = []
+        for try await line in try await docker.logs(container: "c", .init(hasTerminal: true)) {
+            times.insert(line.time)
+            sizes.append(line.text.utf8.count)
+        }
+        let total: Int = sizes.reduce(0, +)
+        #expect(times == ["1"])
+        #expect(sizes.count > 1)
+        #expect(total == 2_000_000)
+    }
+
     @Test func `a terminal's log has no frames`() async throws {
         let (stub, docker) = DockerTests.docker { _ in .stream(Array("1 one\r\n2 two".utf8)) }
         defer { stub.stop() }

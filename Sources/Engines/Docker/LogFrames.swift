@@ -9,6 +9,9 @@ extension Docker {
             var bytes: ByteBuffer
         }
 
+        /// A TTY's unfinished line is passed on when it exceeds this many bytes, so that it cannot fill the memory.
+        static let longestLine = 1 << 18
+
         let isMultiplexed: Bool
         private var pending = ByteBuffer()
 
@@ -48,8 +51,22 @@ extension Docker {
         private mutating func nextLine() -> Frame? {
             guard let end = pending.readableBytesView.firstIndex(of: UInt8(ascii: "\n")),
                 let bytes = pending.readSlice(length: end + 1 - pending.readerIndex)
-            else { return nil }
+            else { return nextPart() }
             return Frame(isError: false, bytes: bytes)
+        }
+
+        /// Returns the beginning of an overlong line. The rest of that line gets the same timestamp.
+        private mutating func nextPart() -> Frame? {
+            guard pending.readableBytes > Self.longestLine else { return nil }
+            let part: ByteBuffer = pending
+            var stamp: [UInt8] = []
+            for byte in part.readableBytesView {
+                if byte == 0x20 || stamp.count == 40 { break }
+                stamp.append(byte)
+            }
+            stamp.append(0x20)
+            pending = ByteBuffer(bytes: stamp)
+            return Frame(isError: false, bytes: part)
         }
     }
 }
