@@ -157,17 +157,11 @@ struct LogMergeTests {
         #expect(lines == ["96", "97", "98", "99"])
     }
 
-    @Test(.testClock, arguments: [true, false])
-    func `a live log skips to its newest lines when the reader lags, and other logs are complete`(isLive: Bool)
-        async throws
+    /// Follows the log of the stub's container `a` from five o'clock, until the stub ends it.
+    private static func follow(_ stub: StubServer, isLive: Bool, state: Docker.ContainerState = .running) async throws
+        -> [String]
     {
-        let old = [String](repeating: "2026-12-22T05:10:00.1Z old", count: 1_000)
-        // The log is opened at five, and the reader is an hour behind at its first check.
-        let clock = TestClock.current
-        clock.setDate(unixTime: 1_797_915_600)
-        let stub = Self.docker(["a": old + ["2026-12-22T05:10:01.1Z later"]]) { clock.advance(seconds: 3600) }
-        defer { stub.stop() }
-        var query = LogQuery(names: ["site_web"], host: "kestrel")
+        var query = LogQuery(names: ["site_web"], host: "kestrel", range: LogRange(since: five))
         query.following = .untilExit
         query.isLive = isLive
         let container = ContainerStatus(
@@ -177,7 +171,7 @@ struct LogMergeTests {
             id: "a",
             name: "site_web.1",
             image: "web",
-            state: .running
+            state: state
         )
         let source = LogMerger.Source(
             complaint: { reason in LogMessage.remark(text: reason) },
@@ -186,9 +180,53 @@ struct LogMergeTests {
                 _ = await log.send()
             }
         )
-        let lines = try await collect(LogMerger([source]))
-        #expect(lines.last == "later")
-        #expect(lines.contains("… lines left out") == isLive)
+        return try await collect(LogMerger([source]))
+    }
+
+    /// Follows 1,500 lines, and is five seconds behind at its first check.
+    private static func followLate(isLive: Bool, state: Docker.ContainerState = .running) async throws -> [String] {
+        var all: [String] = ["2026-12-22T04:00:00Z earlier"]
+        all += [String](repeating: "2026-12-22T05:00:00.1Z old", count: 999)
+        all += [String](repeating: "2026-12-22T05:00:00.2Z new", count: 501)
+        let clock = TestClock.current
+        clock.setDate(unixTime: 1_797_915_600)
+        let stub = docker(["a": all]) { clock.advance(seconds: 5) }
+        defer { stub.stop() }
+        return try await follow(stub, isLive: isLive, state: state)
+    }
+
+    @Test(.testClock) func `a follower that lags skips to the newest lines, and names the period`() async throws {
+        let lines: [String] = try await Self.followLate(isLive: true)
+        let period = "from 2026-12-22T05:00:00.100Z to 2026-12-22T05:00:00.200Z"
+        let remarks: [String] = lines.filter { $0 != "old" && $0 != "new" }
+        let expected: String = "… skipped the lines of site_web.1 \(period) to keep up"
+        #expect(remarks == [expected])
+        #expect(lines.count == 1200)
+    }
+
+    @Test(.testClock) func `a follower that writes to a pipe may lag longer before it skips`() async throws {
+        let lines: [String] = try await Self.followLate(isLive: false)
+        #expect(lines.count == 1500)
+    }
+
+    @Test(.testClock) func `a follower skips nothing of a stopped container`() async throws {
+        let lines: [String] = try await Self.followLate(isLive: true, state: .exited)
+        #expect(lines.count == 1500)
+    }
+
+    @Test(.testClock, arguments: [3, 50_001])
+    func `a follower does not read the whole log of a flooding container`(count: Int) async throws {
+        TestClock.current.setDate(unixTime: 1_797_915_601)
+        let stub = Self.docker(["a": [String](repeating: "2026-12-22T05:00:00.5Z new", count: count)])
+        defer { stub.stop() }
+        let lines: [String] = try await Self.follow(stub, isLive: false)
+        let isFlood: Bool = count > 50_000
+        let hasSkipped: Bool = lines.contains { $0.containsBytes("skipped") }
+        let hasReadAll: Bool = stub.requests.contains { $0.target.containsBytes("tail=all") }
+        let expected: Int = isFlood ? 201 : 3
+        #expect(hasSkipped == isFlood)
+        #expect(hasReadAll != isFlood)
+        #expect(lines.count == expected)
     }
 
     @Test func `following opens a new container, and reads a stopped one once more`() async {

@@ -12,7 +12,11 @@ import Timeouts
 struct ContainerLog {
     private enum Ending { case complete, tooShort, behind }
 
-    private static let depths: [Int?] = [2_000, 50_000, nil]
+    /// The reaction if the last lines of a log do not reach back to the start of the range.
+    private enum Gap { case accepted, readsDeeper, reported }
+
+    private static let floodDepth = 50_000
+    private static let depths: [Int?] = [2_000, ContainerLog.floodDepth, nil]
 
     private let docker: Docker.Client
     private let container: ContainerStatus
@@ -60,14 +64,39 @@ struct ContainerLog {
         }
         var ending = Ending.complete
         for depth in plannedDepths {
-            ending = try await forward(depth: depth, mustReachStart: depth != nil && query.range.tail == nil)
+            if depth == nil, ending == .tooShort, try await isFlooding() {
+                ending = .behind
+                break
+            }
+            let mustReachStart: Bool = depth != nil && query.range.tail == nil
+            ending = try await forward(depth: depth, gap: mustReachStart ? Gap.readsDeeper : Gap.accepted)
             if ending != .tooShort { break }
         }
         while ending == .behind {
-            await sink.add(.remark(text: "… lines left out"))
-            query.range.since = last?.next
-            ending = try await forward(depth: 200, mustReachStart: false)
+            if let last { query.range.since = last.next }
+            ending = try await forward(depth: 200, gap: Gap.reported)
         }
+    }
+
+    /// The number of seconds by which a follower may lag before it skips lines, or nil if it reads them all. The log of
+    /// a stopped container has an end, so its reader always catches up.
+    private var allowedLag: Int? {
+        guard query.following != nil, container.state == .running else { return nil }
+        return query.isLive ? 3 : 10
+    }
+
+    /// Whether the container writes so quickly that a follower should not search its whole log for the place to start.
+    private func isFlooding() async throws -> Bool {
+        guard let lag = allowedLag else { return false }
+        let recent: LogTime = LogTime.now.moved(by: -lag)
+        let options = Docker.LogOptions(tail: Self.floodDepth, hasTerminal: hasTerminal)
+        var count = 0
+        for try await line in try await docker.logs(container: container.id, options) {
+            sink.noteProgress()
+            if count == 0, let first = LogTime.stamp(line.time), first < recent { return false }
+            count += 1
+        }
+        return count >= Self.floodDepth
     }
 
     private var plannedDepths: [Int?] {
@@ -76,7 +105,7 @@ struct ContainerLog {
         return Self.depths
     }
 
-    private mutating func forward(depth: Int?, mustReachStart: Bool) async throws -> Ending {
+    private mutating func forward(depth: Int?, gap: Gap) async throws -> Ending {
         let range = query.range
         let opened = LogTime.now
         var count = 0
@@ -88,21 +117,32 @@ struct ContainerLog {
                 continue
             }
             count += 1
-            if count == 1, mustReachStart, let since = range.since, time >= since { return .tooShort }
-            guard range.contains(time) else {
+            if count == 1, let since = range.since, time >= since {
+                if gap == .readsDeeper { return .tooShort }
+                if gap == .reported { await sink.add(.remark(text: skipRemark(from: since, to: time))) }
+            }
+            if range.contains(time) {
+                await pass(line)
+                last = max(last ?? time, time)
+            } else {
                 if let until = range.until, time > until.moved(by: 1) { break }
                 sink.noteProgress()
-                continue
             }
-            let stream = line.isError ? "stderr" : "stdout"
-            let entry = LogEntry(source: source, host: container.host, stream: stream, time: line.time, text: line.text)
-            await sink.add(.line(entry: entry, container: container.id))
-            last = max(last ?? time, time)
-            // Lines written before the log was opened are always old, so they do not indicate lag.
-            guard query.isLive, query.following != nil, count.isMultiple(of: 1_000), time > opened else { continue }
-            if time < LogTime.now.moved(by: -3) { return .behind }
+            guard count.isMultiple(of: 1_000), let lag = allowedLag else { continue }
+            // A line that was written before the log was opened has been waiting only since then.
+            if max(time, opened) < LogTime.now.moved(by: -lag) { return .behind }
         }
         return .complete
+    }
+
+    private func pass(_ line: Docker.LogLine) async {
+        let stream: String = line.isError ? "stderr" : "stdout"
+        let entry = LogEntry(source: source, host: container.host, stream: stream, time: line.time, text: line.text)
+        await sink.add(.line(entry: entry, container: container.id))
+    }
+
+    private func skipRemark(from start: LogTime, to end: LogTime) -> String {
+        "… skipped the lines of \(container.shortName) from \(start.text) to \(end.text) to keep up"
     }
 
     /// Returns a time from which the range has at least `tail` lines and at most twice as many, if it has enough.

@@ -8,7 +8,8 @@ struct LogsCommand: AsyncParsableCommand {
         abstract: "Show service and container logs from all hosts.",
         discussion: """
             Lines are sorted by time, oldest first, and prefixed with the container's name. --follow continues while
-            agents restart or a host fails. Exits with code 1 if there are no logs because the tasks cannot start.
+            agents restart or a host fails. If it falls behind, it skips to the newest lines and names the skipped
+            period. Exits with code 1 if there are no logs because the tasks cannot start.
 
             --grep searches all containers unless you name some, and shows the newest matches, at most 1000. It exits
             with code 1 if a host does not respond or the time runs out.
@@ -74,7 +75,8 @@ struct LogsCommand: AsyncParsableCommand {
             search.seconds = timeout ?? LogSearch.defaultSeconds
             return try await LogSearching(estate.context()).run(search) { await printer.show($0) }
         }
-        let query = LogQuery(names: names, range: range)
+        var query = LogQuery(names: names, range: range)
+        query.isLive = StandardOutput.isTerminal
         let reading = LogReading(try estate.context(), query: query) { await printer.show($0) }
         try await reading.run(isFollowed: follow)
     }

@@ -17,7 +17,7 @@ package struct LogQuery: Sendable, Equatable {
     package var host: String?
     package var range: LogRange
     package var following: Following?
-    /// Whether a slow reader skips lines instead of falling behind.
+    /// Whether a person is watching. A follower that falls behind then skips lines sooner.
     package var isLive = false
     /// The regular expression of a search.
     package var pattern: String?
