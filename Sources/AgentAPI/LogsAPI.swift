@@ -51,6 +51,8 @@ package enum LogMessage: Sendable, Equatable, Codable {
     case line(entry: LogEntry, container: String)
     /// A sentence about one container's log, for example that it cannot be read.
     case remark(text: String)
+    /// Adds to the number of logs that a search has selected, and to the number that it has finished.
+    case searching(selected: Int, finished: Int)
     /// Follows a host's matches, and describes its search.
     case searched(result: LogSearchResult)
     /// Replaces the rest of a host's messages.

@@ -22,7 +22,7 @@ private func texts(_ messages: [LogMessage]) -> [String] {
         case .line(let entry, _): return entry.text
         case .remark(let text): return text
         case .missing(let host, let reason, _): return "\(host): \(reason)"
-        case .start, .searched: return nil
+        case .start, .searching, .searched: return nil
         }
     }
 }

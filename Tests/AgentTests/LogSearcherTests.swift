@@ -2,6 +2,7 @@ import Hosts
 import Engines
 import Planning
 import Platform
+import Synchronization
 import Systems
 import TestSupport
 import Testing
@@ -43,7 +44,6 @@ import Testing
         }
         var wanted = LogSearch(pattern: pattern)
         wanted.range = LogRange(tail: 3, since: LogTime("2026-12-22T05:00:00Z"))
-        wanted.seconds = 3600
         return try await searcher.search(wanted, in: [Self.web])
     }
 
@@ -65,6 +65,44 @@ import Testing
     @Test func `an invalid pattern is reported`() async throws {
         let result = try await search("(")
         #expect(result.fault != nil)
+    }
+
+    @Test func `a search has no time limit unless one is given`() {
+        let search = LogSearch(pattern: "a")
+        let open: Command = search.command(container: "c1", depth: nil, within: nil)
+        let limited: Command = search.command(container: "c1", depth: nil, within: 5)
+        #expect(search.seconds == nil && search.fault == nil)
+        #expect(open.arguments.first == "0.0" && open.extendsOnProgress == true)
+        #expect(limited.arguments.first == "5.0" && limited.extendsOnProgress == nil)
+    }
+
+    @Test func `a search for a rare word reads each long log in two rounds, and reports its end`() async throws {
+        let depths = Mutex<[String]>([])
+        let finished = Mutex(0)
+        RecordedCommands.current.respond { command in
+            let values: [String] = Array(command.arguments.suffix(5))
+            if !values[0].isEmpty { depths.withLock { $0.append(values[1]) } }
+            return CommandResult(status: 0, output: "#5000 0\n")
+        }
+        let containers = [ContainerStatus](repeating: Self.web, count: 6)
+        let result = try await LogSearcher(host: "kestrel").search(LogSearch(pattern: "a"), in: containers) {
+            finished.withLock { $0 += 1 }
+        }
+        let read: [String] = depths.withLock { $0 }.sorted()
+        let expected: [String] = [String](repeating: "5000", count: 6) + [String](repeating: "all", count: 6)
+        let ends: Int = finished.withLock { $0 }
+        #expect(read == expected)
+        #expect(ends == 6)
+        #expect(result.gaps.isEmpty)
+    }
+
+    @Test func `a search that stalls names the container`() async throws {
+        RecordedCommands.current.respond { command in
+            if command.extendsOnProgress == true { throw Failure(.timeout, "it was stopped") }
+            return CommandResult(status: 0)
+        }
+        let result = try await LogSearcher(host: "kestrel").search(LogSearch(pattern: "a"), in: [Self.web])
+        #expect(result.gaps == ["the search of site_web.1 did not finish: it made no progress for 60 s"])
     }
 
     @Test func `a search that runs out of time names the container`() async throws {

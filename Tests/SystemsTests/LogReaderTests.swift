@@ -97,6 +97,19 @@ struct LogReaderTests {
         #expect(result.gaps == ["merlin was not searched: it does not respond"])
     }
 
+    @Test func `a search reports the finished logs of all hosts`() async throws {
+        let messages: [LogMessage] = [
+            LogMessage.searching(selected: 2, finished: 0), LogMessage.searching(selected: 3, finished: 0),
+            LogMessage.searching(selected: 0, finished: 1),
+        ]
+        let reports = Mutex<[String]>([])
+        _ = try await LogReader.search(LogSearch(pattern: "."), Self.fetch(messages)) { finished, selected in
+            reports.withLock { $0.append("\(finished)/\(selected)") }
+        }
+        let heard: [String] = reports.withLock { $0 }
+        #expect(heard == ["0/2", "0/5", "1/5"])
+    }
+
     @Test func `an agent refuses a request without names, with a bad range, or that follows all hosts at once`() {
         let invalid: [[String: String]] = [
             [:], ["names": "web", "since": "soon"], ["names": "web", "tail": "-1"],

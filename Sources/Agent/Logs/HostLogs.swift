@@ -24,8 +24,10 @@ struct HostLogs: Sendable {
     /// - Parameter patience: the time in which Docker must respond. A log may take longer as long as it does.
     func send(_ query: LogQuery, patience: Duration, to sink: LogMerger.Sink) async throws {
         guard query.following == nil else { return try await follow(query, sink) }
+        // A search keeps Docker busy, and no lines are waiting for it.
+        let limit: Duration = query.pattern == nil ? patience : max(patience, Duration.seconds(10))
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await watchDocker(within: patience) }
+            group.addTask { try await watchDocker(within: limit) }
             group.addTask {
                 guard let wanted = query.search else { return try await read(query, sink) }
                 try await search(wanted, in: try await containers(for: query), sink)
@@ -116,7 +118,10 @@ struct HostLogs: Sendable {
 
     private func search(_ wanted: LogSearch, in containers: [ContainerStatus], _ sink: LogMerger.Sink) async throws {
         if let fault = wanted.fault { return await sink.add(.searched(result: LogSearchResult(fault: fault))) }
-        var result = try await searcher.search(wanted, in: containers)
+        await sink.add(.searching(selected: containers.count, finished: 0))
+        var result = try await searcher.search(wanted, in: containers) {
+            await sink.add(.searching(selected: 0, finished: 1))
+        }
         for entry in result.lines { await sink.add(.line(entry: entry, container: entry.source)) }
         result.lines = []
         await sink.add(.searched(result: result))

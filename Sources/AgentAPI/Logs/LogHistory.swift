@@ -94,7 +94,7 @@ struct LogHistory: Sendable {
             let isNew: Bool? = hosts[entry.host]?.admit(time, of: container)
             return isNew == false ? nil : entry
         case .remark(let text): return LogEntry(remark: text)
-        case .searched: return nil
+        case .searching, .searched: return nil
         }
     }
 

@@ -68,10 +68,22 @@ package final class LogReader: Sendable {
     }
 
     /// Searches the logs on all hosts.
-    package static func search(_ search: LogSearch, _ fetch: Fetch) async throws -> LogSearchResult {
+    ///
+    /// - Parameter report: receives the numbers of finished and of selected logs several times a second.
+    package static func search(
+        _ search: LogSearch,
+        _ fetch: Fetch,
+        report: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
+    ) async throws -> LogSearchResult {
         if let fault = search.fault { return LogSearchResult(fault: fault) }
         let found = Mutex(LogSearchResult())
+        let counts = Mutex(SearchCounts())
         try await fetch(LogsAPI.request(for: LogQuery(search)).target) { messages in
+            let current: SearchCounts = counts.withLock { total -> SearchCounts in
+                total.add(messages)
+                return total
+            }
+            report(current.finished, current.selected)
             guard !messages.isEmpty else { return }
             let part: LogSearchResult = result(of: messages, limit: search.limit)
             found.withLock { $0.merge(part, limit: search.limit) }
@@ -86,9 +98,21 @@ package final class LogReader: Sendable {
             case .line(let entry, _): part.lines.append(entry)
             case .searched(let result): part.merge(result, limit: limit)
             case .missing(let host, let reason, _): part.missing[host] = reason
-            case .start, .remark: break
+            case .start, .remark, .searching: break
             }
         }
         return part
+    }
+}
+
+private struct SearchCounts: Sendable {
+    var selected = 0
+    var finished = 0
+
+    mutating func add(_ messages: [LogMessage]) {
+        for case .searching(let more, let done) in messages {
+            selected &+= more
+            finished &+= done
+        }
     }
 }

@@ -12,7 +12,7 @@ struct LogsCommand: AsyncParsableCommand {
             period. Exits with code 1 if there are no logs because the tasks cannot start.
 
             --grep searches all containers unless you name some, and shows the newest matches, at most 1000. It exits
-            with code 1 if a host does not respond or the time runs out.
+            with code 1 if a host does not respond or --timeout runs out.
 
             A time is either a duration before now (90s, 10m, 2h, 1d) or a timestamp (14:30, 2026-01-31, "2026-01-31
             14:30", 2026-01-31T13:30:00Z). Timestamps without a zone use this machine's time zone.
@@ -49,8 +49,8 @@ struct LogsCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Search for lines that match this Perl-style regular expression.", valueName: "pattern"))
     var grep: String?
     @Flag(name: [.customShort("i"), .long], help: "Ignore upper and lower case in --grep.") var ignoreCase = false
-    @Option(help: ArgumentHelp("Stop searching after this time. Defaults to 20.", valueName: "seconds")) var timeout:
-        Int?
+    @Option(help: ArgumentHelp("Stop searching after this time. By default, there is no limit.", valueName: "seconds"))
+    var timeout: Int?
     @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func validate() throws {
@@ -72,7 +72,7 @@ struct LogsCommand: AsyncParsableCommand {
             search.ignoresCase = ignoreCase
             search.names = names
             search.range = range
-            search.seconds = timeout ?? LogSearch.defaultSeconds
+            search.seconds = timeout
             return try await LogSearching(estate.context()).run(search) { await printer.show($0) }
         }
         var query = LogQuery(names: names, range: range)

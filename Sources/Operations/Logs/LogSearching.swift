@@ -21,7 +21,8 @@ package struct LogSearching: Workflow {
         await show(result.lines)
         if let remark = result.remark { say(result.hasMore ? "\(remark) (see --tail and --until)" : remark) }
         guard !result.gaps.isEmpty else { return }
-        let narrowing = "name fewer services, simplify the pattern, or use --since or a longer --timeout"
+        let options: String = search.seconds == nil ? "--since" : "--since or a longer --timeout"
+        let narrowing: String = "name fewer services, simplify the pattern, or use \(options)"
         throw Failure(
             .failed,
             "the search is incomplete",
@@ -32,9 +33,17 @@ package struct LogSearching: Workflow {
 
     private func fetch(_ search: LogSearch) async throws -> LogSearchResult {
         let hosts = try workspace.draft().hosts
+        let line: any ProgressLine = dialogue.makeProgressLine()
+        defer { line.finish() }
+        let clock: Stopwatch = time
+        let begin: Duration = clock.now()
+        let report: @Sendable (Int, Int) -> Void = { finished, selected in
+            let seconds: Int64 = (clock.now() - begin).components.seconds
+            if seconds >= 1 { line.show("searched \(finished) of \(selected) logs in \(seconds) s") }
+        }
         return try await agents.withLogs { fetch, session -> LogSearchResult in
             async let inventory = Inventory.read(hosts, session)
-            let result = try await LogReader.search(search, fetch)
+            let result = try await LogReader.search(search, fetch, report: report)
             // A name may belong to a missing host, for which the inventory would wait as well.
             guard result.missing.isEmpty, let known = try? await inventory else { return result }
             try known.check(search.names)

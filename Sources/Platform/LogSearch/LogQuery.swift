@@ -22,7 +22,7 @@ package struct LogQuery: Sendable, Equatable {
     /// The regular expression of a search.
     package var pattern: String?
     package var ignoresCase = false
-    /// The time after which each host stops searching.
+    /// The time after which each host stops searching, if the user has set one.
     package var seconds: Int?
 
     package init(names: [String], host: String? = nil, range: LogRange = LogRange()) {
@@ -44,7 +44,7 @@ package struct LogQuery: Sendable, Equatable {
         search.names = names
         search.range = range
         search.ignoresCase = ignoresCase
-        search.seconds = seconds ?? LogSearch.defaultSeconds
+        search.seconds = seconds
         return search
     }
 
