@@ -9,6 +9,8 @@ struct LogSearchPage: Page {
     static let path = "/logs"
     static let title = "Logs"
     static let periods = ["15m", "1h", "6h", "1d", "7d", "90d"]
+    /// Marks the place of the matches while the search runs. No escaped text can contain it.
+    static let placeholder: HTML = "<!--matches-->"
 
     var pattern = ""
     /// The stack or service to search. An empty name selects all containers.
@@ -50,7 +52,10 @@ struct LogSearchPage: Page {
 
     /// The attribute `data-static` stops the browser from repeating the search after every change in the estate.
     var content: HTML {
-        guard let result else { return "<p>Enter a word or a regular expression to search the logs on all hosts.</p>" }
+        guard let result else {
+            guard pattern.isEmpty else { return "<p class=\"soft searching\">Searching …</p>\(Self.placeholder)" }
+            return "<p>Enter a word or a regular expression to search the logs on all hosts.</p>"
+        }
         if let fault = result.fault { return "<p data-static>\(PageText.bad(PageText.sentence(fault)))</p>" }
         var parts: [HTML] = result.gaps.map { "<p>\(PageText.warning($0))</p>" }
         if let remark = result.remark { parts.append("<p>\(PageText.sentence(remark))</p>") }

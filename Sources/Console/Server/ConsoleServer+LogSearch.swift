@@ -1,7 +1,9 @@
 import AgentAPI
+import Escaping
 import FoundationEssentials
 import HTTPTypes
 import Hummingbird
+import NIOCore
 import Platform
 import Systems
 
@@ -19,8 +21,37 @@ extension ConsoleServer {
         let form = try? URLEncodedFormDecoder().decode(SearchForm.self, from: request.uri.query ?? "")
         var page = LogSearchPage(pattern: form?.grep ?? "", name: form?.name ?? "")
         if let period = form?.since, LogSearchPage.periods.contains(period) { page.period = period }
-        if !page.pattern.isEmpty { page.result = await searchLogs(page.search(now: Date())) }
-        return try await show(page, to: request)
+        let asked: LogSearchPage = page
+        return try await show(asked, to: request) { html in searchResponse(html, of: asked) }
+    }
+
+    /// Sends the page up to its matches at once, and the rest when the search has ended.
+    ///
+    /// A search has no time limit. The line feeds in between keep proxies from giving up, and the search is stopped
+    /// when one cannot be written because the browser has left.
+    private func searchResponse(_ html: HTML, of page: LogSearchPage) -> Response {
+        var response: Response = Self.page(html)
+        let parts: [String] = html.text.splitBytes(at: LogSearchPage.placeholder.text, maxSplits: 1, keepingEmpty: true)
+        guard parts.count == 2 else { return response }
+        response.body = ResponseBody { writer in
+            let (pieces, output) = AsyncStream.makeStream(of: String.self)
+            output.yield(parts[0])
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask {
+                    var finished: LogSearchPage = page
+                    finished.result = await searchLogs(page.search(now: Date()))
+                    output.yield(finished.content.text + parts[1])
+                    output.finish()
+                }
+                group.addTask {
+                    while (try? await Task.sleep(for: .seconds(1))) != nil { output.yield("\n") }
+                }
+                defer { group.cancelAll() }
+                for await piece in pieces { try await writer.write(ByteBuffer(string: piece)) }
+            }
+            try await writer.finish(nil)
+        }
+        return response
     }
 
     private func searchLogs(_ search: LogSearch) async -> LogSearchResult {

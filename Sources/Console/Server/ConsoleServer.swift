@@ -194,7 +194,12 @@ struct ConsoleServer: Sendable {
         }
     }
 
-    func show(_ page: some Page, to request: Request) async throws -> Response {
+    /// - Parameter respond: builds the response from the rendered page.
+    func show(
+        _ page: some Page,
+        to request: Request,
+        respond: (HTML) -> Response = { ConsoleServer.page($0) }
+    ) async throws -> Response {
         guard login.isOwn(request.head.authority) else { return Self.refusal }
         guard let visitor = try await login.visitor(request) else { return await login.loginResponse(request) }
         guard var snapshot = await current() else {
@@ -212,7 +217,7 @@ struct ConsoleServer: Sendable {
         snapshot.details = await details(page.needs, for: snapshot)
         snapshot.terminals = state.value.terminals
         snapshot.visitor = visitor
-        return Self.page(Frame.render(page, snapshot, now: now))
+        return respond(Frame.render(page, snapshot, now: now))
     }
 
     private func act(_ action: ConsoleAction, _ form: ActionForm, _ visitor: Visitor, _ request: Request) async throws
