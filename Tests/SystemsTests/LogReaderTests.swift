@@ -97,6 +97,19 @@ struct LogReaderTests {
         #expect(result.gaps == ["merlin was not searched: it does not respond"])
     }
 
+    @Test func `a search reports the finished logs of all hosts`() async throws {
+        let messages: [LogMessage] = [
+            LogMessage.searching(selected: 2, finished: 0), LogMessage.searching(selected: 3, finished: 0),
+            LogMessage.searching(selected: 0, finished: 1),
+        ]
+        let reports = Mutex<[String]>([])
+        _ = try await LogReader.search(LogSearch(pattern: "."), Self.fetch(messages)) { finished, selected in
+            reports.withLock { $0.append("\(finished)/\(selected)") }
+        }
+        let heard: [String] = reports.withLock { $0 }
+        #expect(heard == ["0/2", "0/5", "1/5"])
+    }
+
     @Test func `an agent refuses a request without names, with a bad range, or that follows all hosts at once`() {
         let invalid: [[String: String]] = [
             [:], ["names": "web", "since": "soon"], ["names": "web", "tail": "-1"],
@@ -139,6 +152,15 @@ struct LogTimeTests {
     ])
     func `an invalid time is rejected`(text: String) {
         #expect(LogTime(asked: text, now: Date(timeIntervalSince1970: 0)) == nil)
+    }
+
+    @Test(arguments: [
+        "2026-12-22T22:04:27.123456789Z", "2028-02-29T23:04:27.000000001+01:00", "2026-12-22T22:04:27.1Z", "",
+        "2026-01-01T00:00:00.999999999-09:30", "2026-02-30T10:00:00.000000000Z", "2026-12-22T22:04:27.123456789Zx",
+        "2026-12-22T24:04:27.123456789Z", "9999-12-22T22:04:27.123456789Z", "2026-12-22T22:04:27.123456789+0100",
+    ])
+    func `the fast parser for Docker's times agrees with the general one`(text: String) {
+        #expect(LogTime.stamp(text) == LogTime(text))
     }
 
     @Test func `a line's time is shown to the millisecond`() {

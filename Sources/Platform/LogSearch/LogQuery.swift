@@ -17,12 +17,12 @@ package struct LogQuery: Sendable, Equatable {
     package var host: String?
     package var range: LogRange
     package var following: Following?
-    /// Whether a slow reader skips lines instead of falling behind.
+    /// Whether a person is watching. A follower that falls behind then skips lines sooner.
     package var isLive = false
     /// The regular expression of a search.
     package var pattern: String?
     package var ignoresCase = false
-    /// The time after which each host stops searching.
+    /// The time after which each host stops searching, if the user has set one.
     package var seconds: Int?
 
     package init(names: [String], host: String? = nil, range: LogRange = LogRange()) {
@@ -44,7 +44,7 @@ package struct LogQuery: Sendable, Equatable {
         search.names = names
         search.range = range
         search.ignoresCase = ignoresCase
-        search.seconds = seconds ?? LogSearch.defaultSeconds
+        search.seconds = seconds
         return search
     }
 
