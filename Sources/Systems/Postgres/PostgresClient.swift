@@ -5,6 +5,9 @@ import Timeouts
 
 /// Reads and changes the databases and roles of one PostgreSQL server, as its superuser.
 package struct PostgresClient: Sendable {
+    /// The number of databases that share one `psql`, and with it one timeout.
+    private static let databasesPerClient = 25
+
     package let login: PostgresLogin
     private let run: CommandRunner
 
@@ -51,12 +54,53 @@ package struct PostgresClient: Sendable {
         return try JSONDecoder().decode(Value.self, from: Data(text.utf8))
     }
 
+    /// Runs a query that returns one JSON value in each of several databases.
+    ///
+    /// One `psql` visits many databases, because starting it takes longer than a small query. If it fails, each of its
+    /// databases is queried alone, so that an error affects only the database that has it.
+    func values<Value: Decodable & Sendable>(
+        of sql: String,
+        inEach databases: [String]
+    ) async -> [String: Result<Value, any Error>] {
+        var results: [String: Result<Value, any Error>] = [:]
+        let plain: [String] = databases.filter(Self.isPlain)
+        for start in stride(from: 0, to: plain.count, by: Self.databasesPerClient) {
+            let batch: [String] = Array(plain.dropFirst(start).prefix(Self.databasesPerClient))
+            let script: String = batch.map { "\\connect \"\($0)\"\n\(sql)" }.joined(separator: "\n")
+            guard let lines = try? await query(script), lines.count == batch.count else { continue }
+            for (name, line) in zip(batch, lines) {
+                guard let decoded = try? JSONDecoder().decode(Value.self, from: Data(line.utf8)) else { continue }
+                results[name] = .success(decoded)
+            }
+        }
+        for name in databases where results[name] == nil {
+            do {
+                let answer: Value = try await value(of: sql, in: name)
+                results[name] = .success(answer)
+            } catch {
+                results[name] = .failure(error)
+            }
+        }
+        return results
+    }
+
+    /// Whether a name is safe after `\connect`, which would take other names for options or connection strings.
+    private static func isPlain(_ name: String) -> Bool {
+        name.first != "-" && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_" || $0 == "-") }
+    }
+
     /// - Parameter databases: the databases whose extensions are listed too.
     package func contents(withExtensionsOf databases: [String] = []) async throws -> PostgresContents {
         var contents: PostgresContents = try await value(of: PostgresStatements.contents)
-        for name in databases where contents.database(named: name)?.allowsConnections == true {
-            contents.extensions[name] = try await query(PostgresStatements.extensions, in: name)
-            contents.outdatedExtensions[name] = try await query(PostgresStatements.outdatedExtensions, in: name)
+        let names: [String] = databases.filter { contents.database(named: $0)?.allowsConnections == true }
+        let found: [String: Result<[String: [String]], any Error>] = await values(
+            of: PostgresStatements.extensions,
+            inEach: names
+        )
+        for (name, result) in found {
+            let lists: [String: [String]] = try result.get()
+            contents.extensions[name] = lists["all"]
+            contents.outdatedExtensions[name] = lists["outdated"]
         }
         return contents
     }
@@ -85,13 +129,11 @@ package struct PostgresClient: Sendable {
 
     /// Returns the databases that are not empty, except those that are being loaded.
     package func filledDatabases() async throws -> [String] {
-        var names: [String] = []
-        for database in try await contents().databases where database.allowsConnections {
-            guard !database.name.hasPrefix(PostgresNames.loadingPrefix) else { continue }
-            // A database that cannot be read is listed, so that its own backup fails instead of the whole list.
-            if (try? await isEmpty(database.name)) != true { names.append(database.name) }
-        }
-        return names
+        let all: [String] = try await value(of: PostgresStatements.openDatabases)
+        let names: [String] = all.filter { !$0.hasPrefix(PostgresNames.loadingPrefix) }
+        let empty: [String: Result<Bool, any Error>] = await values(of: PostgresStatements.isEmpty, inEach: names)
+        // A database that cannot be read is listed, so that its own backup fails instead of the whole list.
+        return names.filter { (name: String) -> Bool in (try? empty[name]?.get()) != true }
     }
 
     /// Counts as the owner, because planning a query runs the functions in a table's indexes.

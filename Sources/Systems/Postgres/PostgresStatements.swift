@@ -41,12 +41,21 @@ package enum PostgresStatements {
         "SET statement_timeout = 0; SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) \(ownTables) \\gexec"
     static let unloggedTables = "SELECT oid::regclass \(ownTables) AND relpersistence = 'u' ORDER BY 1;"
     static let emptyCommit = "SELECT pg_logical_emit_message(true, 'trivet', '');"
-    static let extensions = "SELECT extname FROM pg_extension;"
+    /// Prints the names of the applications' databases that accept connections.
+    static let openDatabases = """
+        SELECT to_jsonb(ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2
+          AND datname NOT IN ('postgres', 'template0', 'template1') ORDER BY datname));
+        """
+    /// Prints the names of all extensions under `all`, and those of ``outdatedExtensions`` under `outdated`.
+    static let extensions = """
+        SELECT jsonb_build_object('all', ARRAY(SELECT extname FROM pg_extension), 'outdated', ARRAY(\(outdatedQuery)));
+        """
     /// Lists the extensions that only the superuser can update, and whose packages have a newer version.
-    static let outdatedExtensions = """
+    static let outdatedExtensions = outdatedQuery + ";"
+    private static let outdatedQuery = """
         SELECT extname FROM pg_extension JOIN pg_available_extensions ON name = extname
         WHERE CASE WHEN extowner = 10 AND extversion <> default_version THEN EXISTS (SELECT FROM pg_extension_update_paths(extname)
-          WHERE source = extversion AND target = default_version AND path IS NOT NULL) END ORDER BY pg_extension.oid;
+          WHERE source = extversion AND target = default_version AND path IS NOT NULL) END ORDER BY pg_extension.oid
         """
     /// Rebuilds the indexes whose order comes from a library, such as ICU, and records that library's version.
     static let renewCollations = """

@@ -164,6 +164,19 @@ import Testing
         #expect(reaches == [true, false])
     }
 
+    @Test func `one client finds out which of several databases are empty`() async throws {
+        try await SavedPostgres.with { estate in
+            for name in ["Mixed-Case", "unused"] { try await estate.client.query("CREATE DATABASE \"\(name)\";") }
+            try await estate.client.query("CREATE TABLE public.notes (id int);", in: "Mixed-Case")
+            // The client refuses to start in any of the databases, as it would if it queried them one by one.
+            let client = PostgresClient(estate.client.login) { (command: Command) in
+                guard command.arguments.contains("PGDATABASE=postgres") else { return CommandResult(status: 2) }
+                return try await Shell.run(command)
+            }
+            #expect(try await client.filledDatabases() == ["Mixed-Case"])
+        }
+    }
+
     @Test func `a lost database is restored into the empty one that an apply has made`() async throws {
         try await SavedPostgres.with { estate in
             #expect(try await estate.client.filledDatabases() == [])

@@ -41,6 +41,7 @@ extension FakeEstate {
         " trivet-retired-keys ",
         " trivet-database-volumes ",
         "'allowsConnections', datallowconn",
+        "ARRAY(SELECT datname FROM pg_database WHERE datallowconn",
         "HEX(schema_comment)",
         "shobj_description(",
     ]

@@ -85,6 +85,11 @@ extension FakeEstate.State {
             var contents = PostgresContents()
             contents.databases = databases.sorted().map { PostgresContents.Database(name: $0, owner: "forum") }
             output = String(decoding: try JSONEncoder().encode(contents), as: UTF8.self)
+        } else if sql.hasBytePrefix(PostgresStatements.openDatabases) {
+            output = String(decoding: try JSONEncoder().encode(databases.sorted()), as: UTF8.self)
+        } else if sql.hasBytePrefix("\\connect "), sql.containsBytes(PostgresStatements.isEmpty) {
+            let visits: [String] = sql.splitBytes(at: "\n").filter { $0.hasBytePrefix("\\connect ") }
+            output = String(repeating: "false\n", count: visits.count)
         } else if sql.hasBytePrefix(PostgresStatements.tables) {
             output = #"["public.posts"]"#
         } else if sql.hasBytePrefix(PostgresStatements.isEmpty) {
