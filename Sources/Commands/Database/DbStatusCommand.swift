@@ -26,8 +26,10 @@ struct DbStatusCommand: AsyncParsableCommand {
         let context = try estate.context()
         let known = try context.workspace.draft()
         let hasOnlyPostgres = self.postgres.isChosen || known.database == nil && known.postgres != nil
+        let hasPostgres: Bool = known.postgres != nil || hasOnlyPostgres
+        async let pending: PostgresAccess.Report? = hasPostgres ? try await PostgresAccess(context).report() : nil
         let mariaDB = hasOnlyPostgres ? nil : try await DatabaseClient(context, looks: true).report()
-        let postgres = known.postgres == nil && !hasOnlyPostgres ? nil : try await PostgresAccess(context).report()
+        let postgres = try await pending
         switch format {
         case .json: try Listing.json(BothEngines(mariaDB: mariaDB, postgres: postgres))
         case .text:
