@@ -60,6 +60,19 @@ final class BackupControllerTests: Sendable {
         #expect(unlockRequests.withLock { $0 } == 1)
     }
 
+    @Test func `the scheduler hurries only while requested backups wait for a young job`() throws {
+        try report("")
+        let reported: HostBackups? = peer.withLock { $0 }
+        var host = try #require(reported)
+        let unhurried = BackupController.pause(in: EstateBackups(hosts: [host]), hasAssigned: false, now: began + 1)
+        host.wishes = [HostBackups.BackupRequest(item: BackupItem(.users), since: began)]
+        let estate = EstateBackups(hosts: [host])
+        let early = BackupController.pause(in: estate, hasAssigned: false, now: began + 1)
+        let late = BackupController.pause(in: estate, hasAssigned: false, now: began + 60)
+        let expected: [Duration] = [.seconds(1), .milliseconds(200), .seconds(1)]
+        #expect([unhurried, early, late] == expected)
+    }
+
     @Test func `the last good backups stay known while the repository cannot be read`() async {
         let known = [Restic.Snapshot(id: "1", time: began, paths: [], tags: ["registry"])]
         let reader = RepositoryReader { _ in throw Planning.Failure(.refused, "no route") }

@@ -117,7 +117,8 @@ import Testing
                 start: { _, _ in }
             )
         )
-        await controller.wish([HostBackups.BackupRequest(item: BackupItem(.users), since: .distantFuture)])
+        let wish = HostBackups.BackupRequest(item: BackupItem(.users), since: .distantFuture)
+        await controller.wish([wish], refreshing: BackupRefresh.all)
         let wishes = await controller.own().wishes
         #expect(wishes.count == 1)
         #expect(wishes.allSatisfy { $0.since <= Date() })

@@ -55,6 +55,14 @@ import Testing
         #expect(started(reading, at: 6) == volumes + [loner])
     }
 
+    @Test func `volumes wait for a requested database that the hosts are still listing`() {
+        var listing = estate()
+        for index in listing.hosts.indices { listing.hosts[index].offers = [loner] + volumes }
+        #expect(started(listing, at: 1) == volumes + [loner])
+        listing.hosts[0].refreshing = ["db"]
+        #expect(started(listing, at: 1) == [loner])
+    }
+
     @Test func `a database whose backup fails or hangs does not keep the volumes from theirs`() throws {
         let failed = estate([try record(database, at: 1, "END \(Int(noon.timeIntervalSince1970) + 2) 1")])
         #expect(started(failed, at: 3) == volumes + [loner])

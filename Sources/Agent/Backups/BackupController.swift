@@ -39,9 +39,13 @@ actor BackupController: Service {
         var stores = AllStores.all
     }
 
+    private static let idlePause = Duration.seconds(30)
+
     nonisolated let health = ObservableValue(SystemHealth())
     /// The time of each item's latest backup, for the metrics.
     nonisolated let times = ObservableValue<[BackupItem: Date]>([:])
+    /// The service that lists this host's items. It must run beside the controller.
+    nonisolated let inventories: StoreInventories
     private let runner: BackupRunner
     private let dependencies: Dependencies
     private let wake = WakeSignal()
@@ -54,8 +58,7 @@ actor BackupController: Service {
     private var lastLockRequest: TaskClock.Instant?
     private var frozen: [BackupItem: Date] = [:]
     private var place = ""
-    private var offers: Timestamped<[BackupItem]>?
-    private var inventories: [BackupItem.Kind: StoreInventory] = [:]
+    private var registryExists: Timestamped<Bool>?
     /// When each item that is offered only while its service runs was first seen on this host.
     private var offeredSince: [String: Date] = [:]
     private var knownFailures: [BackupRecord] = []
@@ -63,17 +66,24 @@ actor BackupController: Service {
     init(runner: BackupRunner, dependencies: Dependencies) {
         self.runner = runner
         self.dependencies = dependencies
+        let stores: [any DataStore] = dependencies.stores
+        inventories = StoreInventories(host: runner.host, kinds: stores.map { $0.kind }) { (kind: BackupItem.Kind) in
+            guard let settings = runner.settings(), let store = stores.first(where: { $0.kind == kind }) else {
+                return nil
+            }
+            return await store.inventory(on: runner.storeHost, settings: settings)
+        }
     }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var isBusy = false
+            var pause: Duration = Self.idlePause
             await self.dependencies.leader.run("scheduling backups") {
-                try await SharedTimer.wait(for: self.wake, isBusy ? .seconds(1) : .seconds(30))
+                try await SharedTimer.wait(for: self.wake, pause)
             } leading: {
-                isBusy = await self.pass()
+                pause = await self.pass()
             } following: {
-                isBusy = false
+                pause = Self.idlePause
                 await self.forget()
             }
         }
@@ -86,47 +96,59 @@ actor BackupController: Service {
         times.put([:])
     }
 
-    func wish(_ new: [HostBackups.BackupRequest]) {
+    func wish(_ new: [HostBackups.BackupRequest], refreshing refresh: BackupRefresh) async {
+        await request(refresh)
         // Clamp future times, which would make the item due again after every backup until then.
         for wish in new { wishes[wish.item] = min(wish.since, TaskClock.date) }
-        offers?.at = .now - .seconds(3600)
         if listing?.problem != nil { retriesReading = true }
         wake.raise()
+    }
+
+    private func request(_ refresh: BackupRefresh) async {
+        guard !refresh.kinds.isEmpty, runner.settings() != nil else { return }
+        if refresh.kinds.contains(.registry) { registryExists = nil }
+        await inventories.refresh(refresh.kinds)
     }
 
     func own() async -> HostBackups {
         let leads = await dependencies.leader.isLeader()
         let records = await runner.records()
-        expireOffers(after: records)
+        await expireOffers(after: records)
+        var lists = StoreInventories.Reading()
+        if runner.settings() != nil { lists = await inventories.read() }
+        let found: [StoreInventory] = dependencies.stores.compactMap { lists.inventories[$0.kind] }
+        let offers: [BackupItem] = offered(in: found)
         var report = HostBackups(
             host: runner.host,
-            offers: await offered() + swarmOffered(),
+            offers: await offers + swarmOffered(),
             burden: (leads ? 1 : 0) + (await dependencies.isWriter() ? 2 : 0),
             records: records,
             wishes: wishes.map { HostBackups.BackupRequest(item: $0, since: $1) },
             listing: retriesReading ? nil : listing,
-            changes: inventories[.database]?.changesSince
+            changes: lists.inventories[.database]?.changesSince
         )
         report.offeredSince = offeredSince.isEmpty ? nil : offeredSince
-        let undumped = dependencies.stores.flatMap { inventories[$0.kind]?.undumped ?? [] }
+        let undumped: [UndumpedServer] = found.flatMap { $0.undumped }
         report.undumped = undumped.isEmpty ? nil : undumped
-        var unsaved: [String] = dependencies.stores.flatMap { inventories[$0.kind]?.unsaved ?? [] }
+        var unsaved: [String] = found.flatMap { $0.unsaved }
         if leads, let settings = runner.settings() { unsaved += await dependencies.unsaved(settings) }
         report.unsaved = unsaved.isEmpty ? nil : unsaved
         report.loadsBeside = true
-        report.postgresChanges = inventories[.postgres]?.changesSince
+        report.postgresChanges = lists.inventories[.postgres]?.changesSince
+        report.refreshing = lists.refreshing.isEmpty ? nil : lists.refreshing.map { $0.rawValue }
         // A manager that is cut off may still see a swap that has long finished.
         let suspensions: [BackupSuspension] = leads ? await dependencies.suspensions() : []
         report.suspensions = suspensions.isEmpty ? nil : suspensions
         return report
     }
 
-    /// Discards the cached items when a job fails. Its service may just have been paused, or its data removed or
+    /// Lists an item's kind again when its job fails. Its service may just have been paused, or its data removed or
     /// renamed, which is not a problem.
-    private func expireOffers(after records: [BackupRecord]) {
-        let failed = records.filter { $0.problem != nil }
-        if failed != knownFailures { offers = nil }
+    private func expireOffers(after records: [BackupRecord]) async {
+        let failed: [BackupRecord] = records.filter { $0.problem != nil }
+        let new: [BackupRecord] = failed.filter { !knownFailures.contains($0) }
         knownFailures = failed
+        await request(BackupRefresh(new.compactMap { $0.job.item?.kind }))
     }
 
     func estate() async -> EstateBackups {
@@ -145,11 +167,11 @@ actor BackupController: Service {
 
     /// Starts the jobs that are due.
     ///
-    /// - Returns: whether any job is running or about to start, in which case more work may follow soon.
-    func pass() async -> Bool {
+    /// - Returns: the time until the next pass.
+    func pass() async -> Duration {
         guard let settings = runner.settings() else {
             forget()
-            return false
+            return Self.idlePause
         }
         if settings.target != place { listing = nil }
         place = settings.target
@@ -172,11 +194,22 @@ actor BackupController: Service {
         if !estate.gaps.isEmpty { found.gaps = estate.gaps }
         health.put(found)
         times.put(estate.items.reduce(into: [:]) { $0[$1] = estate.saved($1) })
-        // A swap requests a backup of its new data, which should start as soon as the swap has finished.
-        let awaitsSwap = estate.wanted.contains { wish in
-            now.timeIntervalSince(wish.value) < 600 && estate.suspension(of: wish.key) != nil
+        return Self.pause(in: estate, hasAssigned: !assignments.isEmpty, now: now)
+    }
+
+    /// Returns the time until the next pass. It is shortest while requested backups wait for a job that may be small.
+    static func pause(in estate: EstateBackups, hasAssigned: Bool, now: Date) -> Duration {
+        let wanted: [BackupItem: Date] = estate.wanted.filter { now.timeIntervalSince($0.value) < 600 }
+        let starts: [Date] = estate.records.filter(\.isRunning).map(\.began)
+        let hasYoungJob: Bool = hasAssigned || starts.contains { now.timeIntervalSince($0) < 10 }
+        let hasQueue: Bool = wanted.contains { wish in
+            !estate.attempts(at: wish.key).contains { $0.began >= wish.value }
         }
-        return !assignments.isEmpty || awaitsSwap || estate.records.contains(where: \.isRunning)
+        if hasYoungJob, hasQueue { return .milliseconds(200) }
+        // A swap requests a backup of its new data, which should start as soon as the swap has finished.
+        let awaitsSwap: Bool = wanted.keys.contains { estate.suspension(of: $0) != nil }
+        let isBusy: Bool = hasAssigned || awaitsSwap || !starts.isEmpty || estate.isRefreshing(BackupRefresh.all)
+        return isBusy ? .seconds(1) : idlePause
     }
 
     /// Freezes the volumes whose stack has reached its moment, and returns the jobs to start.
@@ -217,26 +250,16 @@ actor BackupController: Service {
         return [BackupItem(.estate)] + (isServing ? [BackupItem(.certificates)] : [])
     }
 
-    /// Returns the items that this host can back up. The list rarely changes, so it is cached for five minutes.
-    private func offered() async -> [BackupItem] {
-        guard let settings = runner.settings() else { return [] }
-        if let offers, offers.age < .seconds(300) { return offers.value }
-        for store in dependencies.stores {
-            // If listing fails, keep the previous inventory, because the data still exists and needs backups.
-            if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
-                inventories[store.kind] = inventory
-            } else if store.kind.isHostData, inventories[store.kind]?.items.isEmpty != false {
-                let fault = "\(runner.host) could not list its \(store.kind.noun)s, so they are not backed up"
-                inventories[store.kind] = StoreInventory(unsaved: fault)
-            }
-        }
-        var items = dependencies.stores.flatMap { inventories[$0.kind]?.items ?? [] }
-        let running = inventories.values.filter(\.listsOnlyRunning).flatMap(\.items).map(\.rawValue)
+    /// Returns the items that this host can back up, and notes when it first saw those of running services.
+    private func offered(in found: [StoreInventory]) -> [BackupItem] {
+        guard runner.settings() != nil else { return [] }
+        let running: [String] = found.filter(\.listsOnlyRunning).flatMap(\.items).map(\.rawValue)
         let known = offeredSince
         offeredSince = running.reduce(into: [:]) { $0[$1] = known[$1] ?? TaskClock.date }
-        if hasRegistry() { items.append(BackupItem(.registry)) }
-        offers = Timestamped(value: items)
-        return items
+        let age: Duration = registryExists?.age ?? StoreInventories.lifetime
+        if age >= StoreInventories.lifetime { registryExists = Timestamped(value: hasRegistry()) }
+        let items: [BackupItem] = found.flatMap(\.items)
+        return registryExists?.value == true ? items + [BackupItem(.registry)] : items
     }
 
     private func hasRegistry() -> Bool {

@@ -67,7 +67,7 @@ struct BackupsPart: AgentPart {
         self.peers = peers
         self.runner = runner
         self.controller = controller
-        services = [controller, lockRemover]
+        services = [controller.inventories, controller, lockRemover]
     }
 
     private static func runner(_ context: AgentContext, volumes: VolumeFiles) -> BackupRunner {
@@ -111,15 +111,17 @@ struct BackupsPart: AgentPart {
 
         router.accept(BackupsAPI.removeStaleLocks) { [lockRemover] _ in lockRemover.requests.raise() }
         router.accept(BackupsAPI.shareRequests) { call in
-            let wishes = try await call.body()
-            await controller.wish(wishes)
+            let wishes: [HostBackups.BackupRequest] = try await call.body()
+            await controller.wish(wishes, refreshing: call.refresh(for: wishes.map(\.item)))
         }
         router.serve(BackupsAPI.request) { call in
             let items = try await call.body()
             let now = Date(timeIntervalSince1970: TaskClock.date.timeIntervalSince1970.rounded(.down))
             let wishes = items.map { HostBackups.BackupRequest(item: $0, since: now) }
-            for batch in HostBackups.BackupRequest.batches(wishes) { await peers.tell(BackupsAPI.shareRequests, batch) }
-            await controller.wish(wishes)
+            let refresh: BackupRefresh = call.refresh(for: items)
+            let sharing = BackupsAPI.shareRequests.query(BackupRefresh.parameter, refresh.description)
+            for batch in HostBackups.BackupRequest.batches(wishes) { await peers.tell(sharing, batch) }
+            await controller.wish(wishes, refreshing: refresh)
             return wishes
         }
     }
@@ -136,5 +138,11 @@ struct BackupsPart: AgentPart {
         for (item, time) in times { page.sample([("what", "\(item)")], Int(time.timeIntervalSince1970)) }
         page.family("trivet_backup_problems", "gauge", "Backups that are late or fail.")
         page.sample([], controller.health.value.problems.count)
+    }
+}
+
+extension AgentCall {
+    fileprivate func refresh(for items: [BackupItem]) -> BackupRefresh {
+        BackupRefresh(query: query(Substring(BackupRefresh.parameter)), items: items)
     }
 }

@@ -14,11 +14,20 @@ extension BackupSchedule {
         guard item.kind.isFiles, now.timeIntervalSince(dueSince(item, in: estate, now: now)) < Self.longestWait,
             !isFrozen(item, in: estate, now: now)
         else { return false }
+        if awaitsListing(item, in: estate) { return true }
         return companions(of: item, in: estate).contains { other in
             guard !other.kind.isFiles else { return false }
             guard let running = estate.running(other) else { return isDue(other, in: estate, now: now) }
             let isStarting = running.progress == nil && now.timeIntervalSince(running.began) < Self.longestStart
             return running.job == .save(other) && isStarting
+        }
+    }
+
+    /// Whether a requested database of the item's stack is so new that the hosts have not listed it yet.
+    private func awaitsListing(_ item: BackupItem, in estate: EstateBackups) -> Bool {
+        guard let group = settings.groups?.first(where: { $0.contains(item.inStack.rawValue) }) else { return false }
+        return estate.wanted.keys.contains { (other: BackupItem) -> Bool in
+            !other.kind.isFiles && group.contains(other.rawValue) && estate.mayAppear(other)
         }
     }
 

@@ -7,7 +7,7 @@ package enum BackupsAPI {
     package static let estate = AgentRoute<NoContent, EstateBackups>(.get, "/v1/estate/backups")
         .query(withDumps, true)
     package static let start = AgentRoute<BackupJob, BackupReply>(.post, "/v1/backups/start", bodyLimit: 1 << 16)
-    /// Requests immediate backups of the given items.
+    /// Requests immediate backups of the given items, and a ``BackupRefresh``.
     package static let request = AgentRoute<[BackupItem], [HostBackups.BackupRequest]>(
         .post,
         "/v1/estate/backups/wishes"

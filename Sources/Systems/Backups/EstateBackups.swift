@@ -58,11 +58,13 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package var loadsBeside: Bool?
     /// The backups that wait for a swap of their data. Only the agent on the Swarm leader reports them.
     package var suspensions: [BackupSuspension]?
+    /// The kinds of items that the host is listing again. Its offers of those kinds come from the previous list.
+    package var refreshing: [String]?
 
     private enum CodingKeys: String, CodingKey {
         case host, offers, burden, records, wishes
         case listing = "shelf"
-        case changes, postgresChanges, offeredSince, undumped, unsaved, loadsBeside, suspensions
+        case changes, postgresChanges, offeredSince, undumped, unsaved, loadsBeside, suspensions, refreshing
     }
 
     package init(
