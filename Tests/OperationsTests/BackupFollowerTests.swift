@@ -124,6 +124,29 @@ import Testing
         #expect(failure?.kind == .interrupted)
     }
 
+    @Test func `a running dump shows its bytes, and the previous size as an estimate`() throws {
+        let head = #"JOB 1 {"save":{"_0":"pg/forum"}}"#
+        let status = #"{"message_type":"status","percent_done":0,"bytes_done":125829120}"#
+        let record = try #require(BackupRecord(log: "\(head)\n\(status)", host: "a", isAlive: true))
+        #expect(record.state() == "120 MiB read")
+        #expect(record.state(expecting: 314_572_800) == "120 MiB of about 300 MiB read")
+        #expect(record.state(expecting: 1000) == "120 MiB read")
+    }
+
+    @Test func `the pauses between polls grow with the time that has passed`() async throws {
+        let time: Stopwatch = ExecutionTests.stopwatch()
+        let pace: Stopwatch = time.startingFast()
+        let start: Duration = time.now()
+        try await pace.sleep(.seconds(1))
+        let first: Duration = time.now() - start
+        #expect(first == Duration.milliseconds(100))
+        try await time.sleep(.seconds(60))
+        let later: Duration = time.now()
+        try await pace.sleep(.seconds(1))
+        let last: Duration = time.now() - later
+        #expect(last == Duration.seconds(1))
+    }
+
     @Test func `a backup that nobody begins is given up after three minutes`() async {
         let item = BackupItem(.database, "forum")
         let estate = FakeEstate { $0.offers = [item] }

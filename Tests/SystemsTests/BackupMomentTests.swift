@@ -50,7 +50,10 @@ import Testing
         #expect(schedule.volumesToFreeze(estate(), now: noon + 1) == [])
         #expect(started(estate([try record(database, at: 1)]), at: 2) == [loner])
 
-        let reading = estate([try record(database, at: 1, #"{"percent_done":0}"#)])
+        let unread = estate([try record(database, at: 1, #"{"percent_done":0}"#)])
+        #expect(started(unread, at: 3) == [loner])
+
+        let reading = estate([try record(database, at: 1, #"{"percent_done":0,"bytes_done":9}"#)])
         #expect(schedule.volumesToFreeze(reading, now: noon + 6) == volumes)
         #expect(started(reading, at: 6) == volumes + [loner])
     }
@@ -71,7 +74,7 @@ import Testing
     }
 
     @Test mutating func `a snapshot is made again only after a new request or a failed attempt`() throws {
-        let dumped = try record(database, at: 40, #"{"percent_done":0}"#)
+        let dumped = try record(database, at: 40, #"{"percent_done":0,"bytes_done":9}"#)
         schedule.frozen = [volumes[0]: noon + 45, volumes[1]: noon + 45]
         #expect(schedule.volumesToFreeze(estate([dumped]), now: noon + 50) == [])
         #expect(schedule.volumesToFreeze(estate([dumped], wishedAt: 48), now: noon + 50) == volumes)

@@ -27,7 +27,7 @@ struct SystemdBackupUnit: BackupUnit {
             "--property=CPUWeight=10", "--setenv=LC_ALL=C.UTF-8",
             "--setenv=\(TimeoutFactor.variable)=\(TimeoutFactor.current)",
             "--setenv=HOME=/root", "--setenv=GOMAXPROCS=\(max(1, processors))",
-            "--setenv=RESTIC_PROGRESS_FPS=0.2", "--property=IOSchedulingClass=idle", "--property=MemoryMax=1G",
+            "--setenv=RESTIC_PROGRESS_FPS=1", "--property=IOSchedulingClass=idle", "--property=MemoryMax=1G",
             "--property=StandardOutput=truncate:\(log)", "--property=StandardError=inherit",
         ]
         // Escape dollar signs, because systemd would otherwise expand the scripts' variables.

@@ -124,7 +124,7 @@ enum BackupText {
 
     private static func state(of item: BackupItem, in backups: EstateBackups) -> String {
         if let running = backups.attempts(at: item).last(where: \.isRunning) {
-            return running.lockWait == nil ? running.percent : "waiting"
+            return running.lockWait == nil ? (running.percent ?? "running") : "waiting"
         }
         if let failure = backups.failure(of: item) { return failure.isPartial ? "partial" : "failed" }
         return backups.partials(of: item).isEmpty ? "" : "partial"

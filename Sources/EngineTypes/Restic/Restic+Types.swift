@@ -72,6 +72,8 @@ package enum Restic {
         package var progress: Double?
         /// Bytes that were read.
         package var read: Int?
+        /// Bytes that a running backup has read so far.
+        package var done: Int?
         /// Bytes that the repository did not have yet.
         package var added: Int?
         package var message: String?
@@ -80,6 +82,7 @@ package enum Restic {
         private enum CodingKeys: String, CodingKey {
             case progress = "percent_done"
             case read = "total_bytes_processed"
+            case done = "bytes_done"
             case added = "data_added"
             case message, error
         }

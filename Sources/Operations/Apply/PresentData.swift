@@ -26,9 +26,10 @@ enum PresentData {
             let listing: EstateVolumes? = try? await hosts.ask(VolumesAPI.estate)
             return listing?.volumes.map(\.name) ?? []
         case .path, .localVolume:
-            // An empty request makes the hosts refresh their lists.
-            _ = try? await hosts.ask(BackupsAPI.request, [BackupItem]())
-            let report: EstateBackups? = try? await hosts.ask(BackupsAPI.estate)
+            let follower = BackupFollower(hosts, stopping: { false }, progress: { _ in })
+            let refresh = BackupRefresh([kind])
+            _ = try? await follower.request([], refreshing: refresh)
+            let report: EstateBackups? = try? await follower.awaitLists { _ in refresh }
             return report?.items.filter { $0.kind == kind }.map(\.volume) ?? []
         case .database: return await successes(of: BackupCommands.databases, hosts).flatMap(\.lines)
         case .registry: return await successes(of: registryTest, hosts).isEmpty ? [] : [""]

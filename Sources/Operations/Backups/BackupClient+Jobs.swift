@@ -12,17 +12,17 @@ extension BackupClient {
     ///
     /// - Parameter acceptsSmaller: whether a stack's dump is saved even if it has shrunk by more than half.
     package func save(_ what: [String], acceptsSmaller: Bool = false) async throws {
-        // An empty request makes the hosts refresh their lists of volumes and databases.
-        _ = try await wish([])
-        let known = try await report()
-        let named = what.isEmpty ? known.items : try await find(what, among: known.items)
-        // A stack's name includes its other data even if its database has that name too, because that does no harm.
-        var stacks: [StackData] = []
-        for name in what { if let stack = try? await stack(named: name) { stacks.append(stack) } }
-        let items = (named + known.items.filter { item in stacks.contains { $0.contains(item) } }).unique
-        if acceptsSmaller { try await acceptSmallerDumps(of: items, on: known.hosts) }
-        let wishes = try await wish(items)
-        let saved = try await follow(known.hosts.map(\.host)) { follower, _ in try await follower.follow(wishes) }
+        let earlier = try await report()
+        let scope = try await makeScope(of: what)
+        let outcome: SaveOutcome = try await follow(earlier.hosts.map(\.host)) { follower, _ in
+            try await follower.request([], refreshing: scope.refresh(given: earlier.items))
+            let known = try await follower.awaitLists { scope.refresh(given: $0.items) }
+            let items = try await chosenItems(in: scope, among: known.items)
+            if acceptsSmaller { try await acceptSmallerDumps(of: items, on: known.hosts) }
+            return SaveOutcome(known: known, items: items, saved: try await follower.save(items, known: known))
+        }
+        let (known, items, saved) = (outcome.known, outcome.items, outcome.saved)
+        let stacks: [StackData] = what.compactMap { scope.stacks[$0] }
         if let warning = known.placeWarning { say("warning: \(warning)") }
         for record in saved.records { sayWarnings(of: record) }
         if what.isEmpty {
@@ -41,6 +41,38 @@ extension BackupClient {
         let read = saved.records.compactMap(\.read).reduce(0, +)
         let added = saved.records.compactMap(\.added).reduce(0, +)
         say("\(saved.records.count) saved: \(ByteCount.text(read)) read, \(ByteCount.text(added)) of it new")
+    }
+
+    private struct SaveOutcome: Sendable {
+        /// The hosts' report from before the backups.
+        let known: EstateBackups
+        let items: [BackupItem]
+        let saved: BackupFollower.Saved
+    }
+
+    private func makeScope(of names: [String]) async throws -> BackupScope {
+        let estate = try workspace.draft()
+        var scope = BackupScope(names: names)
+        for name in names { if let stack = try? await stack(named: name) { scope.stacks[name] = stack } }
+        for database in estate.database?.databases ?? [] {
+            scope.databases.append(BackupItem(.database, database.name))
+        }
+        for database in estate.postgres?.databases ?? [] {
+            scope.databases.append(BackupItem(.postgres, database.name))
+        }
+        return scope
+    }
+
+    private func chosenItems(in scope: BackupScope, among known: [BackupItem]) async throws -> [BackupItem] {
+        guard !scope.names.isEmpty else { return known }
+        var items: [BackupItem] = []
+        for name in scope.names {
+            var found: [BackupItem] = scope.items(named: name, among: known)
+            // The general search explains why a name stands for nothing.
+            if found.isEmpty { found = try await find(name, among: known) }
+            items += found
+        }
+        return items.unique
     }
 
     /// Runs restore tests of the named databases and volumes, or verifies a part of the repository if none is named.

@@ -14,7 +14,9 @@ package struct BackupClient: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func report() async throws -> EstateBackups {
-        let report = try await agents.get(BackupsAPI.estate)
+        let report: EstateBackups = try await showingProgress("asking the hosts about their backups") { _ in
+            try await agents.get(BackupsAPI.estate)
+        }
         guard report.settings != nil else { throw try missing() }
         return report
     }
@@ -94,16 +96,16 @@ package struct BackupClient: Workflow {
         _ body: @Sendable (BackupFollower, @escaping Reporter) async throws -> Value
     ) async throws -> Value {
         let interrupts = dialogue.catchInterrupts(isWatching: true)
-        let line = dialogue.makeProgressLine()
-        defer { line.finish() }
         let chosen = try hosts().filter { names.contains($0.name) }
-        return try await connections.withAll(chosen) { sessions in
-            let follower = BackupFollower(sessions.reconnecting, time: time, stopping: { interrupts.stopping }) {
-                line.show($0)
-            }
-            return try await body(follower) { text in
-                line.finish()
-                say(text)
+        return try await showingProgress("waiting for the hosts") { (line: TimedLine) -> Value in
+            try await connections.withAll(chosen) { sessions in
+                let follower = BackupFollower(sessions.reconnecting, time: time, stopping: { interrupts.stopping }) {
+                    line.show($0)
+                }
+                return try await body(follower) { text in
+                    line.finish()
+                    say(text)
+                }
             }
         }
     }
@@ -113,8 +115,10 @@ package struct BackupClient: Workflow {
 
     /// All backups, including partial ones.
     package func catalog() async throws -> BackupCatalog {
+        async let known: EstateBackups? = try? await agents.get(BackupsAPI.estate)
         let snapshots = try await listSnapshots()
-        return BackupCatalog(snapshots, records: (try? await report())?.records ?? [])
+        let records: [BackupRecord] = await known?.records ?? []
+        return BackupCatalog(snapshots, records: records)
     }
 
     /// Returns how far back each database can be restored, or nil if the repository cannot be listed now.
@@ -133,7 +137,10 @@ package struct BackupClient: Workflow {
 
     private func listSnapshots() async throws -> [Restic.Snapshot] {
         do {
-            return try Restic.Snapshot.list(try await run(BackupCommands.listSnapshots()).output)
+            let listing: CommandResult = try await showingProgress("listing the backups") { _ in
+                try await run(BackupCommands.listSnapshots())
+            }
+            return try Restic.Snapshot.list(listing.output)
         } catch let failure as Failure where failure.kind == .failed {
             // The hosts lack Trivet's restic wrapper script, so report that backups are not set up.
             throw try missing()

@@ -1,5 +1,6 @@
 import AgentAPI
 import EngineTypes
+import Estate
 import FoundationEssentials
 package import Planning
 package import Systems
@@ -54,8 +55,8 @@ package struct BackupFollower: Sendable {
                 return .waiting(nil)
             }
             guard record.isRunning, !isFarEnough(record) else { return .done(record) }
-            let hasState = record.progress != nil || record.activity != nil
-            progress("\(run.host) is \(run.job)\(hasState ? ", \(record.state)" : "")")
+            let state: String = record.state().map { ", \($0)" } ?? ""
+            progress("\(run.host) is \(run.job)\(state)")
             return .waiting(nil, isMoving: true)
         }
     }
@@ -91,7 +92,7 @@ package struct BackupFollower: Sendable {
             host: host,
             next: "run `trivet backup` to see the state of all backups"
         )
-        return try await time.poll(within: Self.timeout, every: pause) {
+        return try await time.startingFast().poll(within: Self.timeout, every: pause) {
             do { return try await look() } catch let failure as Failure where failure.isLostResponse {
                 loss = failure
                 progress("\(host): \(failure.what)")
@@ -127,25 +128,80 @@ extension BackupFollower {
         package var gone: [BackupItem] = []
     }
 
+    /// Requests backups of the items, and new lists of some kinds of items.
+    @discardableResult
+    func request(_ items: [BackupItem], refreshing refresh: BackupRefresh) async throws -> [HostBackups.BackupRequest] {
+        try await hosts.ask(BackupsAPI.request.query(BackupRefresh.parameter, refresh.description), items, within: 30)
+    }
+
+    /// Returns the hosts' report once they have listed the kinds that `needed` finds relevant in it.
+    func awaitLists(of needed: (EstateBackups) -> BackupRefresh) async throws -> EstateBackups {
+        let pace: Stopwatch = time.startingFast()
+        while true {
+            guard !isStopping() else { throw Failure(.interrupted, "interrupted before the backup") }
+            let report: EstateBackups = try await hosts.ask(BackupsAPI.estate, within: 30)
+            guard report.isRefreshing(needed(report)) else { return report }
+            progress("the hosts are listing their data")
+            try await pace.sleep(.milliseconds(500))
+        }
+    }
+
+    /// Backs up items that the hosts have just listed in `known`, and waits for the results.
+    func save(_ items: [BackupItem], known: EstateBackups) async throws -> Saved {
+        var wishes: [HostBackups.BackupRequest] = try await request(items, refreshing: BackupRefresh([]))
+        // Times are whole seconds, so a backup from earlier in this second would count as the requested one.
+        let isTooSoon: Bool = wishes.contains { wish in
+            known.attempts(at: wish.item).contains { $0.began >= wish.since }
+        }
+        if isTooSoon {
+            try await time.sleep(.seconds(1))
+            wishes = try await request(items, refreshing: BackupRefresh([]))
+        }
+        var sizes: [BackupItem: Int] = [:]
+        for item in items { sizes[item] = known.attempts(at: item).last(where: { $0.status == 0 })?.read }
+        return try await follow(wishes, sizes: sizes)
+    }
+
+    /// Returns the finished backups and the items that no host will back up.
+    private static func results(of wishes: [HostBackups.BackupRequest], in now: EstateBackups) -> Saved {
+        // A failed backup is retried on other hosts, and only its latest attempt counts.
+        let begun = wishes.compactMap { wish in now.attempts(at: wish.item).last { $0.began >= wish.since } }
+        let offered: Set<BackupItem> = Set(now.items)
+        let gone = wishes.map(\.item).filter { (item: BackupItem) -> Bool in
+            let isAvailable = (offered.contains(item) || now.mayAppear(item)) && now.suspension(of: item) == nil
+            return !isAvailable && !begun.contains { $0.job == .save(item) }
+        }
+        return Saved(records: begun.filter { !$0.isRunning }, gone: gone)
+    }
+
+    private static func text(of record: BackupRecord, sizes: [BackupItem: Int]) -> String {
+        let size: Int? = record.job.item.flatMap { sizes[$0] }
+        guard let state = record.state(expecting: size) else { return "\(record.job)" }
+        return "\(record.job) \(state)"
+    }
+
     /// Waits until all requested backups have finished.
-    package func follow(_ wishes: [HostBackups.BackupRequest]) async throws -> Saved {
+    ///
+    /// - Parameter sizes: the bytes that each item's previous backup has read.
+    package func follow(_ wishes: [HostBackups.BackupRequest], sizes: [BackupItem: Int] = [:]) async throws -> Saved {
         guard let first = wishes.first else { return Saved() }
-        return try await time.poll(within: .seconds(180), every: .seconds(1)) {
+        var lastFullReport: Duration = time.now()
+        return try await time.startingFast().poll(within: .seconds(180), every: .milliseconds(500)) {
+            () -> PollResult<Saved> in
             guard !isStopping() else { throw Self.left("the backup") }
             guard let now = try? await hosts.ask(BackupsAPI.estate) else {
                 return .waiting(nil, isMoving: true)
             }
             if let refusal = now.refusal { throw refusal }
-            // A failed backup is retried on other hosts, and only its latest attempt counts.
-            let begun = wishes.compactMap { wish in now.attempts(at: wish.item).last { $0.began >= wish.since } }
-            let gone = wishes.map(\.item).filter { item in
-                let isAvailable = now.items.contains(item) && now.suspension(of: item) == nil
-                return !isAvailable && !begun.contains { $0.job == .save(item) }
-            }
-            let ended = begun.filter { !$0.isRunning }
-            guard ended.count + gone.count < wishes.count else { return .done(Saved(records: ended, gone: gone)) }
-            let running = now.records.filter(\.isRunning).map { "\($0.job) \($0.state)" }
-            progress((["\(ended.count) of \(wishes.count) backups finished"] + running).joined(separator: ", "))
+            if now.missing.isEmpty { lastFullReport = time.now() }
+            let saved: Saved = Self.results(of: wishes, in: now)
+            // The items of a busy host are not gone because it has missed one report.
+            let mayReturn: Bool = !now.missing.isEmpty && time.now() - lastFullReport < Duration.seconds(10)
+            let settled: Int = saved.records.count + (mayReturn ? 0 : saved.gone.count)
+            guard settled < wishes.count else { return .done(saved) }
+            let running: [String] = now.records.filter(\.isRunning).map { Self.text(of: $0, sizes: sizes) }
+            let count = "\(saved.records.count) of \(wishes.count) backups finished"
+            progress(([count] + running).joined(separator: ", "))
             // Count any running job as progress, because an earlier job may delay the requested backups for hours.
             return .waiting(nil, isMoving: now.records.contains { $0.isRunning || $0.began >= first.since })
         } late: { _ in
@@ -176,13 +232,22 @@ extension EstateBackups {
 }
 
 extension BackupRecord {
-    /// The job's progress, such as `42 %`.
-    package var percent: String { "\(Int(clamping: (progress ?? 0) * 100)) %" }
+    /// The job's progress, such as `42 %`. It is nil while the total is unknown, as it is throughout a dump.
+    package var percent: String? {
+        guard let progress, progress > 0 else { return nil }
+        return "\(Int(clamping: progress * 100)) %"
+    }
 
-    /// A description of the lock that the job is waiting for, or otherwise its progress.
-    fileprivate var state: String { activity?.visible ?? percent }
-
-    fileprivate var activity: String? { lockWait ?? amount ?? stage?.text }
+    /// Describes the lock that the job is waiting for, or otherwise its progress, if it has reported any.
+    ///
+    /// - Parameter size: the bytes of the previous backup, which stand in for an unknown total.
+    func state(expecting size: Int? = nil) -> String? {
+        if let activity: String = lockWait ?? amount ?? stage?.text { return activity.visible }
+        guard let read else { return percent }
+        if let percent { return "\(percent), \(ByteCount.text(read)) read" }
+        guard let size, size >= read else { return "\(ByteCount.text(read)) read" }
+        return "\(ByteCount.text(read)) of about \(ByteCount.text(size)) read"
+    }
 
     /// Throws a ``Failure`` if this backup or restore job failed.
     package func check(next: String? = nil) throws {

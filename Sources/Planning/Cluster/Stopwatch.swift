@@ -28,6 +28,17 @@ package enum PollResult<Value> {
 }
 
 extension Stopwatch {
+    /// Returns a stopwatch whose pauses are at most a tenth of the time since this call, but not below 0.1 s. Polling
+    /// with it notices the end of short work soon, and does not disturb long work.
+    package func startingFast() -> Stopwatch {
+        let base: Stopwatch = self
+        let start: Duration = base.now()
+        return Stopwatch(now: base.now) { (longest: Duration) in
+            let tenth: Duration = (base.now() - start) / 10
+            try await base.sleep(min(longest, max(Duration.milliseconds(100), tenth)))
+        }
+    }
+
     /// Repeats a check until it is done or times out. It checks at least once, and reports each new reason for waiting.
     ///
     /// - Parameters:

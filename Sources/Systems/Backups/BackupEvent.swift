@@ -30,7 +30,10 @@ package enum BackupEvent: Sendable, Equatable, Codable {
         } else if let seconds = Self.text(of: line, after: "moment: ").flatMap({ Double($0) }) {
             self = .moment(seconds)
         } else if line.hasBytePrefix("{"), let message = Restic.Message(line) {
-            let figures = BackupEvent.figures(share: message.progress, read: message.read, added: message.added)
+            let read: Int? = message.read ?? message.done
+            // restic reports a share of 0 while it still waits for the first bytes of a dump, which is no progress.
+            let share: Double? = read == nil && message.progress == 0 ? nil : message.progress
+            let figures = BackupEvent.figures(share: share, read: read, added: message.added)
             self = message.problem.map(BackupEvent.output) ?? figures
         } else {
             self = .output(line)

@@ -1,0 +1,34 @@
+import Planning
+import Systems
+
+/// The data that the operator has named for a backup.
+struct BackupScope: Sendable {
+    /// The names as they were typed. No names mean everything.
+    var names: [String]
+    /// The data of those names that are stacks.
+    var stacks: [String: StackData] = [:]
+    /// The databases in the estate file. The hosts do not list those that were empty when they last looked.
+    var databases: [BackupItem] = []
+
+    /// Returns the items of a name. A stack's name includes its other data even if its database has that name too,
+    /// because that does no harm.
+    func items(named name: String, among known: [BackupItem]) -> [BackupItem] {
+        let stack: StackData? = stacks[name]
+        return BackupItem.named(name, among: known) + known.filter { stack?.contains($0) == true }
+    }
+
+    /// Returns the kinds whose lists must be current for the backup. A name that is unknown may be of any kind.
+    func refresh(given known: [BackupItem]) -> BackupRefresh {
+        guard !names.isEmpty else { return BackupRefresh.all }
+        var meant: [BackupItem] = []
+        for name in names {
+            var found: [BackupItem] = BackupItem.named(name, among: known)
+            // A stack that declares no volumes may still have those of its images.
+            if let stack = stacks[name] { found += stack.items + [BackupItem(.volume)] }
+            if let typed = BackupItem(rawValue: name), typed.rawValue == name { found.append(typed) }
+            guard !found.isEmpty else { return BackupRefresh.all }
+            meant += found + BackupItem.named(name, among: databases)
+        }
+        return BackupRefresh(meant.map(\.kind))
+    }
+}

@@ -1,0 +1,33 @@
+import Planning
+import Systems
+import Testing
+
+@testable import Operations
+
+struct BackupScopeTests {
+    private let known: [BackupItem] = [
+        BackupItem(.volume, "site_pages"), BackupItem(.postgres, "forum"), BackupItem(.database, "blog"),
+    ]
+
+    @Test func `a backup of a volume does not ask about databases`() {
+        #expect(BackupScope(names: ["site_pages"]).refresh(given: known).description == "volume")
+        #expect(BackupScope(names: ["volume/new"]).refresh(given: known).description == "volume")
+    }
+
+    @Test func `a backup of everything, or of an unknown name, asks about all kinds`() {
+        let lists: [[String]] = [[], ["site_pages", "new"], ["/db/files"]]
+        for names in lists { #expect(BackupScope(names: names).refresh(given: known) == BackupRefresh.all) }
+    }
+
+    @Test func `a database that was empty is looked for, although another item has its name`() {
+        let scope = BackupScope(names: ["forum"], databases: [BackupItem(.database, "forum")])
+        #expect(scope.refresh(given: known).description == "db,pg")
+    }
+
+    @Test func `a backup of a stack asks about the kinds of its data`() {
+        let stack = StackData(stack: "site", items: [BackupItem(.database, "blog"), BackupItem(.dump, "site_web")])
+        let scope = BackupScope(names: ["site"], stacks: ["site": stack])
+        #expect(scope.refresh(given: known).description == "db,dump,volume")
+        #expect(scope.items(named: "site", among: known) == [BackupItem(.database, "blog")])
+    }
+}
