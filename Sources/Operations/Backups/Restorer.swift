@@ -65,7 +65,8 @@ package struct Restorer: Sendable {
         if record.status == BackupCommands.Status.present { throw Self.taken(restore, on: record.host) }
         // If a point-in-time restore fails, suggest restoring the backup alone, because a replayed transaction may be
         // the cause.
-        let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the binary log"
+        let log: String = restore.item.kind == .postgres ? "write-ahead log" : "binary log"
+        let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the \(log)"
         try record.check(next: restore.until == nil ? nil : replayAdvice ?? plain)
         let time = record.ended.map { " in \(Age.text(Int($0.timeIntervalSince(record.began))))" } ?? ""
         await report(Self.outcome(of: restore) + time)

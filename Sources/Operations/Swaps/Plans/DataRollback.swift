@@ -171,7 +171,7 @@ struct DataRollback: Workflow {
             guard part.work.source == .backup else { return part }
             guard let restore = snapshots.lazy.compactMap({ restore(of: part, from: $0) }).first,
                 part.store.canReachLaterMoments(from: restore.snapshot.time, on: hosts)
-            else { throw lost(part.name, "it has no backup of that day, or its binary logs have expired") }
+            else { throw lost(part.name, "it has no backup of that day, or its log of changes has expired") }
             return Part(store: part.store, work: part.work, restore: restore)
         }
     }
