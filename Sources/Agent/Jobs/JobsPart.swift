@@ -39,7 +39,10 @@ struct JobsPart: AgentPart {
         let oneOffs = OneOffRunner(docker: clock.runner.docker)
         router.accept(JobsAPI.startOneOff) { call in try await oneOffs.start(call.body()) }
         router.serve(JobsAPI.renewOneOff) { call in try await oneOffs.renew(call.parameter("id"), now: TaskClock.date) }
-        router.accept(JobsAPI.removeOneOff) { call in try await oneOffs.remove(call.parameter("id")) }
+        router.accept(JobsAPI.removeOneOff) { call in
+            let text: String = call.query(Substring(OneOffRun.Ending.parameter)) ?? ""
+            try await oneOffs.remove(call.parameter("id"), ending: OneOffRun.Ending(rawValue: text))
+        }
         router.serve(JobsAPI.host) { _ in try await statuses() }
         router.serve(JobsAPI.estate) { _ in
             do { return try await statuses() } catch {

@@ -73,15 +73,24 @@ struct OneOffRunner: Sendable {
     }
 
     /// Removes a container, and waits up to 6 s until it has stopped, so that its volumes are free for the next user.
-    func remove(_ id: String) async throws {
+    ///
+    /// - Parameter ending: nil if nobody has asked the container to stop.
+    func remove(_ id: String, ending: OneOffRun.Ending?) async throws {
         guard let service = try await find(id) else { return }
-        let ids = try await docker.tasks(filters: ["service": [service.id]]).map(\.id)
+        guard ending != .unawaited else { return try await docker.remove(service: service.id) }
+        let start = TaskClock.now
+        let ids: [String] = try await docker.tasks(filters: ["service": [service.id]]).map(\.id)
+        // After the removal of a service, Swarm spends two seconds on its networks before it looks at the container.
+        if ending == .awaited { try? await awaitEnd(of: ids, until: start + Duration.seconds(2)) }
         try await docker.remove(service: service.id)
-        guard !ids.isEmpty else { return }
-        for _ in 0..<30 {
+        try await awaitEnd(of: ids, until: start + Duration.seconds(6))
+    }
+
+    private func awaitEnd(of ids: [String], until deadline: TaskClock.Instant) async throws {
+        while !ids.isEmpty, TaskClock.now < deadline {
             let tasks = try await docker.tasks(filters: ["id": ids])
             guard tasks.contains(where: { $0.status?.state == .running }) else { return }
-            try await TaskClock.sleep(for: .milliseconds(200))
+            try await TaskClock.sleep(for: .milliseconds(50))
         }
     }
 

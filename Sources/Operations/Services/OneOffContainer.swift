@@ -44,24 +44,47 @@ package struct OneOffContainer: Workflow {
     package func run(like name: String) async throws -> Int32 {
         try await connections.withAll(try workspace.draft().hosts) { sessions in
             let hosts = sessions.reconnecting
-            guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
-                throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
-            }
-            let swarm = try await SwarmManager(manager, of: hosts).snapshot()
+            let (manager, swarm) = try await Self.findManager(among: hosts)
             let others = swarm.nodes.filter { $0.manager != nil && $0.name != manager }.map(\.name)
             let managers = Managers(hosts: hosts, names: [manager] + others.filter { hosts.reachable.contains($0) })
-            let request = try await makeRequest(like: Self.model(named: name, among: swarm.services), in: swarm)
+            let service: Docker.Service = try Self.model(named: name, among: swarm.services)
+            let request = try await makeRequest(like: service, in: swarm)
             let interrupts = dialogue.catchInterrupts(isWatching: true)
             try await hosts.ask(JobsAPI.startOneOff, request, of: managers.names, within: 30)
             do {
-                let status = try await runProgram(of: name, managers, interrupts)
-                await remove(managers)
+                guard let place = try await awaitStart(of: name, managers, interrupts) else {
+                    await remove(managers)
+                    return Self.interruptedStatus
+                }
+                let status: Int32 = try await runProgram(of: name, in: place, managers, interrupts)
+                await stop(place, ending: Self.ending(of: service, after: status), managers)
                 return status
             } catch {
                 await remove(managers)
                 throw error
             }
         }
+    }
+
+    /// Returns a manager with a quorum, and its view of the Swarm. The first host is usually one, so that the others
+    /// need not be examined.
+    private static func findManager(among hosts: any HostAccess) async throws -> (String, SwarmSnapshot) {
+        if let first = hosts.reachable.first {
+            let manager = SwarmManager(first, of: hosts)
+            if let swarm = try? await manager.snapshot() { return (manager.host, swarm) }
+        }
+        guard let name = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
+            throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
+        }
+        let swarm: SwarmSnapshot = try await SwarmManager(name, of: hosts).snapshot()
+        return (name, swarm)
+    }
+
+    /// Decides whether the command waits for the container's end. It does so to free the volumes, and if the program
+    /// may have outlived Ctrl-C or a lost SSH connection.
+    static func ending(of service: Docker.Service, after status: Int32) -> OneOffRun.Ending {
+        let hasVolumes: Bool = service.mounts.contains { $0.kind == "volume" }
+        return hasVolumes || status > 128 ? .awaited : .unawaited
     }
 
     /// Finds the service to copy. Throws if its data is being replaced.
@@ -89,16 +112,20 @@ package struct OneOffContainer: Workflow {
         return request
     }
 
-    private func runProgram(of name: String, _ managers: Managers, _ interrupts: any Interruption) async throws -> Int32
-    {
-        guard let place = try await awaitStart(of: name, managers, interrupts) else { return Self.interruptedStatus }
+    private func runProgram(
+        of name: String,
+        in place: Place,
+        _ managers: Managers,
+        _ interrupts: any Interruption
+    ) async throws -> Int32 {
         var placed = program
         placed.container = place.container
         if placed.words.isEmpty {
             placed.words = [OneOffRun.shell, "-c", #"exec "$(command -v bash || command -v sh || echo "$0")""#]
         }
-        let command = workspace.connector.command(
-            for: try workspace.draft().chosen(place.host),
+        let host = try workspace.draft().chosen(place.host)
+        let command = await workspace.connector.sharedCommand(
+            for: host,
             script: "exec \(placed.command(isInteractive: isInteractive))",
             terminal: isInteractive
         )
@@ -115,7 +142,7 @@ package struct OneOffContainer: Workflow {
         }
     }
 
-    private struct Place {
+    private struct Place: Sendable {
         let host: String
         let container: String
     }
@@ -124,8 +151,24 @@ package struct OneOffContainer: Workflow {
     private func awaitStart(of name: String, _ managers: Managers, _ interrupts: any Interruption) async throws
         -> Place?
     {
+        try await showingProgress("waiting for a host") { (line: TimedLine) -> Place? in
+            try await pollStart(of: name, managers, interrupts) { (news: String) in
+                line.finish()
+                say(news)
+                line.show("waiting for the container")
+            }
+        }
+    }
+
+    private func pollStart(
+        of name: String,
+        _ managers: Managers,
+        _ interrupts: any Interruption,
+        tell: @escaping @Sendable (String) -> Void
+    ) async throws -> Place? {
         var obstacle = ""
-        return try await time.poll(within: .seconds(30), every: .milliseconds(300), telling: { say($0) }) {
+        let pace: Stopwatch = time.startingFast()
+        return try await pace.poll(within: .seconds(30), every: .milliseconds(300), telling: { tell($0) }) {
             () -> PollResult<Place?> in
             guard !interrupts.stopping else { return .done(nil) }
             switch try await renew(managers) {
@@ -164,9 +207,19 @@ package struct OneOffContainer: Workflow {
         try await managers.ask(JobsAPI.renewOneOff.filling(id))
     }
 
-    private func remove(_ managers: Managers) async {
+    /// Sends SIGTERM to the container and removes it. Swarm would send that signal too, but two seconds later.
+    private func stop(_ place: Place, ending: OneOffRun.Ending, _ managers: Managers) async {
+        let signal = Command("docker", ["kill", "--signal=TERM", place.container], timeout: 5)
+        let result: CommandResult? = try? await managers.hosts.run(signal, on: place.host)
+        await remove(managers, ending: result?.succeeded == true ? ending : nil)
+    }
+
+    private func remove(_ managers: Managers, ending: OneOffRun.Ending? = nil) async {
+        let route = JobsAPI.removeOneOff.filling(id).query(OneOffRun.Ending.parameter, ending?.rawValue)
         do {
-            try await managers.ask(JobsAPI.removeOneOff.filling(id))
+            let _: NoContent = try await showingProgress("stopping the container") { _ in
+                try await managers.ask(route)
+            }
         } catch {
             say("note: the container could not be removed now; the hosts remove it in about two minutes")
         }

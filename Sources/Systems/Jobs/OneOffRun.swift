@@ -25,6 +25,17 @@ package struct OneOffRun: Codable, Sendable {
         self.service = service
     }
 
+    /// How to remove a container to which the client has already sent SIGTERM.
+    package enum Ending: String, Sendable {
+        /// The container is stopping, and the client waits for its end.
+        case awaited
+        /// The container is stopping, and holds nothing that the operator's next command could need.
+        case unawaited
+
+        /// The query parameter of the request that removes the container.
+        package static let parameter = "ending"
+    }
+
     package enum State: Codable, Sendable, Equatable {
         case unscheduled(reason: String)
         case starting(host: String)
