@@ -33,9 +33,7 @@ struct ExecCommand: AsyncParsableCommand {
         let context = try estate.context()
         let workspace = context.workspace
         var program = try options.program()
-        let container = try await EstateClient(context).ask { [name] found, _ in
-            try found.container(toRunIn: name)
-        }
+        let container = try await EstateClient(context).container(toRunIn: name)
         guard let host = try workspace.draft().host(named: container.host) else {
             throw Failure(.failed, "the container's host is not in the estate file", host: container.host)
         }

@@ -97,6 +97,15 @@ package struct Inventory: Sendable {
 }
 
 extension EstateClient {
+    /// Returns the first running container that matches the name. It connects to one host, unless that is slow or cut
+    /// off from the others.
+    package func container(toRunIn name: String) async throws -> ContainerStatus {
+        let hosts = try workspace.draft().hosts
+        let first: Inventory = try await connections.withFastest(hosts) { try await Inventory.read(hosts, $0) }
+        guard first.isCutOff else { return try first.container(toRunIn: name) }
+        return try await ask { (found: Inventory, _: OpenHost) in try found.container(toRunIn: name) }
+    }
+
     /// Reads the inventory from one host, and runs `body` on the same session. `body` is not retried.
     package func ask<Value: Sendable>(
         _ body: @escaping @Sendable (Inventory, OpenHost) async throws -> Value
