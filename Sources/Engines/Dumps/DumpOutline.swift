@@ -9,6 +9,7 @@ package struct DumpOutline: Sendable {
     private static let byteOrderMark = Array("\u{FEFF}".utf8)
 
     private var splitter = DumpLine.Splitter()
+    private var layoutReader = DumpLayoutReader()
     private var openDumps = 0
     private var isCharacterSetSaved = false
     private var namesCharacterSet = false
@@ -24,8 +25,13 @@ package struct DumpOutline: Sendable {
     /// The first line that is not UTF-8, although the SQL has named no character set before it. A dump's lenient SQL
     /// mode makes MariaDB store question marks for such text.
     package private(set) var firstMisreadLine: Int?
+    /// The tables that `mariadb-dump` drops in order to create them again.
+    package private(set) var replacedTables: Set<String> = []
 
     package init() {}
+
+    /// The places of the tables, if the SQL is a dump that only replaces whole tables.
+    package var layout: DumpLayout? { layoutReader.layout }
 
     /// Whether each dump has its end. Only that proves that it was whole before it was compressed or piped.
     package var isComplete: Bool {
@@ -34,14 +40,21 @@ package struct DumpOutline: Sendable {
 
     package mutating func read(_ bytes: [UInt8]) {
         size += bytes.count
-        for line in splitter.split(bytes) where line.isStart { read(line) }
+        split(bytes)
     }
 
     /// Reads a last line that has no newline.
     package mutating func finish() {
         // Any other cut within a statement is a syntax error.
         endsAfterRow = splitter.pending.last == UInt8(ascii: ")") && !splitter.pending.starts(with: "--".utf8)
-        for line in splitter.split([UInt8(ascii: "\n")]) where line.isStart { read(line) }
+        split([UInt8(ascii: "\n")])
+    }
+
+    private mutating func split(_ bytes: [UInt8]) {
+        for line in splitter.split(bytes) {
+            layoutReader.read(line)
+            if line.isStart { read(line) }
+        }
     }
 
     private mutating func read(_ whole: DumpLine) {
@@ -56,7 +69,10 @@ package struct DumpOutline: Sendable {
         case UInt8(ascii: "-"): return read(comment: line)
         case UInt8(ascii: "C") where line.starts(with: "CREATE "): isInserting = false
         case UInt8(ascii: "I"), UInt8(ascii: "R"): isInserting = true
-        case UInt8(ascii: "D"): dropsTable = dropsTable || line.starts(with: "DROP TABLE ")
+        case UInt8(ascii: "D") where line.starts(with: "DROP TABLE "):
+            dropsTable = true
+            let name = String(decoding: line.identifier.unquoted(by: "`"), as: UTF8.self)
+            if openDumps > 0 { replacedTables.insert(name) }
         case UInt8(ascii: "/") where line.starts(with: Self.saving): isCharacterSetSaved = true
         case UInt8(ascii: "/") where line.starts(with: Self.restoring): isCharacterSetSaved = false
         default: break

@@ -108,7 +108,7 @@ extension DumpLine {
     }
 
     /// The first name in backticks, with them.
-    fileprivate var identifier: ArraySlice<UInt8> {
+    var identifier: ArraySlice<UInt8> {
         let backtick = UInt8(ascii: "`")
         var isQuoted = false
         return bytes.drop { $0 != backtick }.prefix { byte in
