@@ -31,6 +31,7 @@ import Testing
         )
         #expect(LoadProgress(bytes: 30 << 20, seconds: 10).text == "30 MiB, 3 MiB a second")
         #expect(LoadProgress(bytes: 0, total: 90 << 20, seconds: 0).text == "0 B of 90 MiB")
+        #expect(LoadProgress(bytes: 90, total: 90, seconds: 12).line(for: "loading") == "loading: 12 s so far")
         #expect(LoadProgress.copied("1073741824 bytes (1.1 GB, 1.0 GiB) copied, 4 s, 268 MB/s") == 1 << 30)
         #expect(LoadProgress.copied("0+12 records in") == nil)
     }

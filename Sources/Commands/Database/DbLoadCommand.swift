@@ -18,9 +18,12 @@ struct DbLoadCommand: AsyncParsableCommand {
             the dump may name any account as a DEFINER. DROP TABLE statements in the dump replace existing tables. Files
             that end in .gz or .zst are decompressed on the host.
 
-            The database changes only after all SQL has arrived, and has run without an error on a temporary copy of the
-            database. With --direct, each statement runs as it arrives, and a failure leaves the load half done. Only
+            The database changes only after all SQL has arrived, and has run without an error beside it. A dump of
+            whole tables is loaded once, and its tables are then renamed into place. Other SQL is tried on a temporary
+            copy first. With --direct, each statement runs as it arrives, and a failure leaves the load half done. Only
             --root together with --direct runs the SQL as MariaDB's root, which can change other databases and accounts.
+
+            Input that does not begin like a dump is refused. A line may have 256 MiB, or 1 GiB for PostgreSQL.
 
             With --from, the password comes from --password-secret, from TRIVET_FROM_PASSWORD or from a prompt. Append
             ?tls=verified to the address to require a certificate that the host trusts. MariaDB 11.4 and later can also

@@ -99,7 +99,7 @@ struct DbDumpCommand: AsyncParsableCommand {
         abstract: "Write a consistent SQL dump of a database to standard output.",
         discussion: """
             The dump does not block applications. That of MariaDB comes from a member other than the writer if
-            possible, and skips broken views with a warning.
+            possible, and skips broken views with a warning. The progress goes to standard error.
 
             EXAMPLES
               trivet db dump forum > forum.sql
@@ -112,7 +112,7 @@ struct DbDumpCommand: AsyncParsableCommand {
 
     func run() async throws {
         if let access = try await PostgresAccess.meant(estate.context(), database: database) {
-            try ProcessReplacement.become(await access.dump(of: database))
+            return try await Self.download(access.dump(of: database), in: access.context)
         }
         let client = try DatabaseClient(estate.context(), looks: true)
         let host = try client.server(try await client.status(), isReader: true)
@@ -121,7 +121,15 @@ struct DbDumpCommand: AsyncParsableCommand {
             if let refusal = Self.refusal(of: database, among: try await client.contents(on: host)) { throw refusal }
         }
         let script = DatabaseDump.command(database).description
-        try ProcessReplacement.become(client.workspace.connector.command(for: host, script: "exec \(script)"))
+        let dump = await client.workspace.connector.sharedCommand(for: host, script: "exec \(script)")
+        try await Self.download(dump, in: client.context)
+    }
+
+    /// A dump that goes to the terminal shows its own progress.
+    private static func download(_ dump: Planning.Command, in context: OperationContext) async throws {
+        if StandardOutput.isTerminal { try ProcessReplacement.become(dump) }
+        let status: Int32 = try await DumpDownload(context).run(dump)
+        if status != 0 { throw ExitCode(status) }
     }
 }
 

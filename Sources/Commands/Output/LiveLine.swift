@@ -2,8 +2,8 @@ import Operations
 import Planning
 import Synchronization
 
-/// Shows the progress of a long operation. On a terminal it redraws one line. Otherwise it prints a line every ten
-/// seconds.
+/// Shows the progress of a long operation. On a terminal it redraws one line. Otherwise it prints a line every one
+/// and a half seconds.
 final class LiveLine: ProgressLine {
     private struct State {
         var lastShown = ContinuousClock.now
@@ -14,7 +14,7 @@ final class LiveLine: ProgressLine {
     func show(_ text: @autoclosure () -> String) {
         let isDue = state.withLock { state in
             let now = ContinuousClock.now
-            guard now - state.lastShown >= (Terminal.isTerminal ? .milliseconds(200) : .seconds(10)) else {
+            guard now - state.lastShown >= (Terminal.isTerminal ? .milliseconds(200) : .milliseconds(1500)) else {
                 return false
             }
             state.lastShown = now

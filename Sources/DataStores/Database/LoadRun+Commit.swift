@@ -13,10 +13,16 @@ extension LoadRun {
     func commit() async throws -> Bool {
         signal(SIGTERM) { _ in }
         return try await stage.locked { () -> Bool in
+            let plan: LoadStage.Plan = try await Fault.reporting(.unprepared) { try stage.plan() }
+            if plan.isStaged, let layout = plan.layout {
+                try await swapIn(layout.names)
+                await stage.remove()
+                return false
+            }
             let before = try await Fault.reporting(.unprepared) { try await savePreviousData() }
             let root = LoadingAccount(for: "load", of: request.database, rights: Self.rootRights, on: live.server)
             let account: LoadingAccount? = request.asRoot ? root : nil
-            let outcome = await Result.of { try await runStored(as: account, since: before) }
+            let outcome = await Result.of { try await runStored(plan, as: account, since: before) }
             await account?.retire(inFavourOf: live, notes: notes)
             let keepsPreviousData = try outcome.get()
             await stage.remove()
@@ -50,11 +56,17 @@ extension LoadRun {
     }
 
     /// Runs the stored SQL, and repairs what it can. Returns whether the SQL has removed an object.
-    private func runStored(as account: LoadingAccount?, since before: LoadTarget.State) async throws -> Bool {
+    private func runStored(_ plan: LoadStage.Plan, as account: LoadingAccount?, since before: LoadTarget.State)
+        async throws -> Bool
+    {
+        // Existing tables may be tied by foreign keys that the dump does not show.
+        let inOrder = LoadStage.Plan(size: plan.size, layout: nil)
+        meter.begin("loading", total: plan.size)
         try await Fault.reporting(.unprepared) { () -> Void in try await account?.create() }
         let client = account?.client ?? ownClient
         let outcome = await Result.of { () -> Void in
-            try await client.load(stored: stage.sql)
+            try await runStoredSQL(before.objects.isEmpty ? plan : inOrder, by: client)
+            meter.begin("checking the result")
             guard try await live.exists() else { throw JobFailure(droppedDatabase) }
         }
         // The client needs the previous password to put anything back.

@@ -24,11 +24,13 @@ struct LoadRun: Sendable {
     let live: LoadTarget
     let stage: LoadStage
     let notes = LoadNotes()
-    private let job: HostJobContext<MariaDBLoad.Event>
+    let meter: LoadMeter
+    let job: HostJobContext<MariaDBLoad.Event>
 
     init(_ request: MariaDBLoad, in job: HostJobContext<MariaDBLoad.Event>) {
         self.request = request
         self.job = job
+        meter = LoadMeter(job)
         live = LoadTarget(
             database: request.database,
             owner: request.owner,
@@ -49,15 +51,34 @@ struct LoadRun: Sendable {
             }
             guard outline.isComplete else { throw Fault(.unfinished) }
             if let line = outline.firstMisreadLine { throw Fault(.notUTF8, "see line \(line)") }
-            job.report(.trialBegan)
-            let size = outline.size
-            try await Fault.reporting(.noTrial) { try await job.whileAttended { try await self.trial(sqlSize: size) } }
+            try await Fault.reporting(.noTrial) { try await job.whileAttended { try await self.check(outline) } }
             return true
+        }
+    }
+
+    func discard() async throws {
+        try await stage.locked { () -> Void in
+            try? await staged.dropNew()
+            await stage.remove()
         }
     }
 
     /// Passes on the uncompressed SQL, and throws unless that was all of it.
     func read(_ source: MariaDBLoad.Source, into sink: SQLSink) async throws {
+        let check = Mutex(DumpGuard(longestLine: DumpGuard.mariaDBLine))
+        let guarded = SQLSink { bytes in
+            let refusal: DumpGuard.Refusal? = check.withLock { $0.read(bytes) }
+            guard let refusal else { return try await sink.write(bytes) }
+            switch refusal {
+            case .noSQL: throw Fault(.noDump)
+            case .utf16: throw Fault(.notUTF8)
+            case .longLine: throw Fault(.longLine)
+            }
+        }
+        try await decompress(source, into: guarded)
+    }
+
+    private func decompress(_ source: MariaDBLoad.Source, into sink: SQLSink) async throws {
         switch source {
         case .input(.plain):
             while let bytes = try await job.read() { try await sink.write(bytes) }
@@ -74,13 +95,22 @@ struct LoadRun: Sendable {
         }
     }
 
-    func saveDatabase(in file: String) async throws {
-        let dump = DatabaseDump.command(request.database, socket: request.socket)
-        try await stage.store(in: file) { try await $0.pass(outputOf: dump) }
+    /// Returns the size of the dump.
+    ///
+    /// - Parameter emptied: the tables whose rows are left out.
+    @discardableResult
+    func saveDatabase(in file: String, emptied: [String] = []) async throws -> Int {
+        meter.begin("dumping the current data")
+        let dump = DatabaseDump.command(request.database, socket: request.socket, emptied: emptied)
+        try await stage.store(in: file) { try await self.meter.counting($0).pass(outputOf: dump) }
+        return meter.bytes
     }
 
     /// Runs `body` with a temporary server that has the real one's settings, and the database from a stored dump.
-    func withCopy(of dump: String, creation: String, _ body: (LoadTarget) async throws -> Void) async throws {
+    func withCopy(of dump: String, size: Int? = nil, creation: String, _ body: (LoadTarget) async throws -> Void)
+        async throws
+    {
+        meter.begin("starting a temporary server")
         let options = try await live.server.options(copying: Self.settings) + ["--innodb-log-file-size=32M"]
         let temporary = try TemporaryMariaDB(in: stage.copy, ownedLike: request.socket)
         try await withCleanup {
@@ -90,7 +120,8 @@ struct LoadRun: Sendable {
                 let grants = MariaDBServer.grants(to: live.account, of: request.database, and: rights)
                 try await server.query("\(creation);\nCREATE USER \(live.account);\n\(grants)")
                 let client = server.client(of: request.database).tolerating(.outdatedObjects) { self.notes.add($0) }
-                try await client.load(stored: dump)
+                meter.begin("copying the current data", total: size)
+                try await client.load(stored: dump, meter: meter)
                 try await body(LoadTarget(database: request.database, owner: request.owner, server: server))
             }
         } cleanup: {
@@ -124,23 +155,38 @@ struct LoadRun: Sendable {
         guard status == 0 else { throw Fault(.noSource) }
     }
 
-    /// Runs the SQL on a copy of the database, with rights on that database only. An empty database has nothing to
-    /// lose, but root could change other databases.
-    private func trial(sqlSize: Int) async throws {
+    /// Makes sure that the SQL succeeds. An empty database has nothing to lose, but root could change other databases
+    /// with SQL that does more than replace tables.
+    private func check(_ outline: DumpOutline) async throws {
+        meter.begin("checking \(request.database)")
+        try await staged.dropNew()
         let state = try await live.state()
-        guard !state.objects.isEmpty || request.asRoot else { return }
+        var plan = LoadStage.Plan(size: outline.size, layout: outline.layout)
+        if state.objects.isEmpty, plan.layout != nil || !request.asRoot { return try stage.save(plan) }
+        if let layout = plan.layout { plan.isStaged = try await staged.canReplace(layout.names) }
+        try stage.save(plan)
+        guard !plan.isStaged else { return try await loadBeside(plan, like: state) }
+        let replaced: [String] = state.objects.map(\.name).filter { outline.replacedTables.contains($0) }
+        try await trial(on: state, sqlSize: plan.size, replacing: Array(replaced.prefix(5000)))
+    }
+
+    /// Runs the SQL on a copy of the database, with rights on that database only.
+    ///
+    /// - Parameter replaced: the tables that the SQL drops, whose copies need no rows.
+    private func trial(on state: LoadTarget.State, sqlSize: Int, replacing replaced: [String]) async throws {
         let dataSize = try await live.size()
         let needed = (dataSize + sqlSize) * 3 / 2 + (200 << 20)
         guard try stage.freeBytes() > needed else {
             throw Fault(.noRoom, "\(request.directory) needs \(needed >> 20) MB free")
         }
-        try await saveDatabase(in: stage.savedData)
+        let size = try await saveDatabase(in: stage.savedData, emptied: replaced)
         defer { try? HostFile.remove(stage.savedData) }
-        try await withCopy(of: stage.savedData, creation: state.creation) { copy in
+        try await withCopy(of: stage.savedData, size: size, creation: state.creation) { copy in
             let login = try await copy.login()
             let client = copy.server.client(of: request.database, as: request.owner)
+            meter.begin("trying the SQL on the copy", total: sqlSize)
             let dropped = try await copy.tablesDropped {
-                try await Fault.reporting(.rejectedInTrial) { try await client.load(stored: stage.sql) }
+                try await Fault.reporting(.rejectedInTrial) { try await client.load(stored: stage.sql, meter: meter) }
             }
             guard try await copy.exists() else { throw Fault(.rejectedInTrial, droppedDatabase) }
             guard try await copy.login() == login else {

@@ -1,3 +1,6 @@
+import Engines
+import Escaping
+import FoundationEssentials
 import Glibc
 import Hosts
 import Planning
@@ -5,6 +8,18 @@ import Timeouts
 
 /// The files of a load, which stay on the host between its trial and its commit.
 struct LoadStage: Sendable {
+    /// What the preparation has found out for the commit.
+    struct Plan: Sendable, Codable {
+        /// The bytes of SQL.
+        var size: Int
+        var layout: DumpLayout?
+        /// Whether the layout's tables have been loaded as ``StagedTables``.
+        var isStaged = false
+    }
+
+    /// The extension of the temporary files. zstd is several times faster, but an older host may lack it.
+    private static let compression = HostFile.exists("/usr/bin/zstd") ? "zst" : "gz"
+
     private let parent: String
     private let directory: String
     /// The SQL. Its name tells this load's files from those of another load into the same database.
@@ -13,14 +28,15 @@ struct LoadStage: Sendable {
     /// The names of the tables that the SQL has dropped in its trial.
     var droppedTables: String { "\(directory)/dropped.json" }
     /// The dump from which the trial makes its copy.
-    var savedData: String { "\(directory)/before.sql.gz" }
+    var savedData: String { "\(directory)/before.sql.\(Self.compression)" }
     /// The directory of the temporary server.
     var copy: String { "\(directory)/copy" }
+    private var planFile: String { "\(directory)/plan.json" }
 
     init(of load: MariaDBLoad) {
         parent = load.directory
         directory = "\(load.directory)/\(load.database).stage"
-        sql = "\(directory)/\(load.token).sql.gz"
+        sql = "\(directory)/\(load.token).sql.\(Self.compression)"
     }
 
     /// Excludes other loads into the database while `body` runs, and removes the files if it fails.
@@ -54,6 +70,17 @@ struct LoadStage: Sendable {
         _ = try? await Shell.run(Command("rm", ["-rf", "--one-file-system", "--", part ?? directory], timeout: 3600))
     }
 
+    func save(_ plan: Plan) throws {
+        try HostFile.write(planFile, Array(try JSONEncoder().encode(plan)), mode: "0600", owner: nil, group: nil)
+    }
+
+    func plan() throws -> Plan { try JSONDecoder().decode(Plan.self, from: Data(HostFile.read(planFile) ?? [])) }
+
+    /// The command that prints a stored file.
+    static func reading(_ file: String) -> Command { Command(compressor(of: file), ["-dc", file]) }
+
+    private static func compressor(of file: String) -> String { file.hasByteSuffix(".zst") ? "zstd" : "gzip" }
+
     func freeBytes() throws -> Int { try FileSystem.facts(directory).available }
 
     /// Compresses what `body` writes into a file that only root can read, or leaves no file. It takes at most half of the
@@ -69,9 +96,9 @@ struct LoadStage: Sendable {
         let writer: @Sendable (BytePipe) async throws -> Void = { pipe in
             try await body(SQLSink { try await pipe.write($0) })
         }
-        let gzip = Command("gzip", ["-1"])
+        let packer = Command(Self.compressor(of: file), ["-1", "-c"])
         let status: Int32 = try await BytePipe.connect(writer) { pipe in
-            try await Shell.filter(through: gzip, pieces: { try await pipe.read() }, onError: { _ in }) { bytes in
+            try await Shell.filter(through: packer, pieces: { try await pipe.read() }, onError: { _ in }) { bytes in
                 room -= bytes.count
                 guard room >= 0 else { throw MariaDBLoad.Fault(.noRoom) }
                 let written = unsafe Glibc.write(descriptor, bytes, bytes.count)
@@ -92,7 +119,7 @@ struct LoadStage: Sendable {
 
 extension MariaDBClient {
     /// Runs the SQL in a file of a ``LoadStage``.
-    func load(stored file: String) async throws {
-        try await load { try await $0.pass(outputOf: Command("gzip", ["-dc", file])) }
+    func load(stored file: String, meter: LoadMeter) async throws {
+        try await load { try await meter.counting($0).pass(outputOf: LoadStage.reading(file)) }
     }
 }

@@ -24,7 +24,7 @@ struct LoadTarget: Sendable {
     }
 
     /// The router may have sent the SQL to another member, and only a `SELECT` waits for that member's changes.
-    private static let synced = "SET wsrep_sync_wait = 1; SELECT 1 INTO @synced;"
+    static let synced = "SET wsrep_sync_wait = 1; SELECT 1 INTO @synced;"
 
     let database: String
     /// The name of the database's user.
@@ -139,6 +139,12 @@ struct LoadTarget: Sendable {
         }
         notes.warn("the SQL changed the login of the user \(owner), so Trivet has set it back")
         return true
+    }
+
+    /// Runs queries that print a JSON array of strings for each row.
+    func rows(_ queries: String) async throws -> [[String]] {
+        let lines: [String] = try await server.query(Self.synced + queries)
+        return try lines.map { try JSONDecoder().decode([String].self, from: Data($0.utf8)) }
     }
 
     private func select(_ kind: String, _ column: String, version: String = "''") -> String {

@@ -11,7 +11,7 @@ package struct MariaDBLoad: HostJob {
     }
 
     package enum Action: Sendable, Codable {
-        /// Stores the SQL, and runs it on a copy of the database.
+        /// Stores the SQL, and loads its tables beside the database or runs it on a copy.
         case prepare(Source)
         /// Runs the stored SQL on the database. It continues without the operator, because half a load is of no use.
         case commit
@@ -31,7 +31,10 @@ package struct MariaDBLoad: HostJob {
     package enum Event: Sendable, Codable {
         /// So many more bytes have arrived from another server.
         case received(bytes: Int)
-        case trialBegan
+        /// A step has begun that handles so many bytes of SQL, if that is known.
+        case began(step: String, total: Int?)
+        /// The current step has handled so many bytes.
+        case reached(bytes: Int)
     }
 
     package struct Reply: Sendable, Codable {
@@ -52,6 +55,10 @@ package struct MariaDBLoad: HostJob {
             /// The input could not be decompressed.
             case damaged
             case noZstd
+            /// The input does not begin like SQL.
+            case noDump
+            /// A line is longer than any statement that MariaDB accepts.
+            case longLine
             /// The input begins like a dump, but lacks its end.
             case unfinished
             /// The input is in another encoding than UTF-8, and does not name it.
@@ -65,6 +72,10 @@ package struct MariaDBLoad: HostJob {
             case rejectedInTrial
             /// The real load has not begun, because the previous state could not be saved.
             case unprepared
+            /// The loaded tables could not be renamed into the database, which has its old tables.
+            case notSwapped
+            /// The same, but some old tables may be in ``MariaDBLoad/replacedTables``.
+            case halfSwapped
             /// The real load has failed, and nothing was put back.
             case rejected
             /// The real load has failed, and the tables that it had dropped are back.
@@ -109,6 +120,10 @@ package struct MariaDBLoad: HostJob {
     let login: [String]
     let asRoot: Bool
     let token: String
+    /// The most connections that load tables at the same time.
+    package var connections = 4
+    /// Whether the estate makes backups.
+    package var hasBackups = false
     package var socket = DatabaseNames.socket
     package var directory = "/var/lib/trivet/load"
 
@@ -123,6 +138,9 @@ package struct MariaDBLoad: HostJob {
     /// The dump of the previous data. It exists during the commit, and stays if that fails or removes an object.
     package var previousData: String { "\(directory)/\(database)-before-\(token).sql.gz" }
 
+    /// The database that has the replaced tables while loaded ones are renamed into their place.
+    package var replacedTables: String { "trivet_replaced_\(token)" }
+
     package func run(in job: HostJobContext<Event>) async throws -> Reply {
         let run = LoadRun(self, in: job)
         var reply = Reply()
@@ -132,7 +150,7 @@ package struct MariaDBLoad: HostJob {
                 let stopped = Fault(.unprepared, "the job was stopped")
                 reply.isEmpty = try await untilTerminated(throwing: stopped) { try await !run.prepare(source) }
             case .commit: reply.keepsPreviousData = try await run.commit()
-            case .discard: try await run.stage.locked { await run.stage.remove() }
+            case .discard: try await run.discard()
             case .direct(let source): try await run.loadDirectly(source)
             }
         } catch let fault as Fault {

@@ -95,7 +95,12 @@ package struct PostgresTransfer: HostJob {
             (unreported, lastReport) = (0, .now)
         }
         switch source {
-        case .input: try await reader.read(job.read, into: sink)
+        case .input:
+            var check = DumpGuard(longestLine: DumpGuard.postgresLine)
+            try await reader.read(job.read) { bytes in
+                if let refusal = check.read(bytes) { throw PostgresFault(refusal) }
+                try await sink(bytes)
+            }
         case .server(let url, let password): try await reader.read(server: url, password: password, into: sink)
         case .container(let command): try await reader.read(outputOf: command, into: sink)
         case .estate(let database):
@@ -120,6 +125,8 @@ package struct PostgresFault: Error, Codable {
         /// The dump needs an extension that the estate file does not list.
         case missingExtension
         case missingRole
+        /// The input does not begin like SQL, or has an endless line.
+        case noDump
         case other
     }
 
@@ -136,5 +143,14 @@ package struct PostgresFault: Error, Codable {
     init(words: String) {
         cause = Self.marks.first { words.containsBytes($0.key) }?.value ?? .other
         self.words = words
+    }
+
+    init(_ refusal: DumpGuard.Refusal) {
+        cause = .noDump
+        switch refusal {
+        case .noSQL: words = "the input is neither SQL nor an archive of pg_dump"
+        case .utf16: words = "the input is UTF-16 text, which PostgreSQL cannot read"
+        case .longLine: words = "a line has more than \(DumpGuard.postgresLine >> 30) GiB, the limit of a row"
+        }
     }
 }

@@ -45,13 +45,24 @@ final class LoadReport: Sendable {
     private struct State {
         var bytes = 0
         var words: [String] = []
+        /// The work that follows the transfer, once it has begun.
+        var later: Step?
     }
+    private struct Step {
+        var name: String
+        var total: Int?
+        var bytes = 0
+        var start = ContinuousClock.now
+    }
+    private let step: String?
     private let total: Int?
     private let start = ContinuousClock.now
     private let state = Mutex(State())
     let line: any ProgressLine
 
-    init(total: Int?, line: any ProgressLine) {
+    /// - Parameter step: names the transfer if other work follows, which its estimate does not include.
+    init(total: Int?, line: any ProgressLine, step: String? = nil) {
+        self.step = step
         self.total = total
         self.line = line
     }
@@ -67,6 +78,37 @@ final class LoadReport: Sendable {
 
     func add(_ bytes: Int) { show { $0 + bytes } }
 
+    /// Shows a step that follows the transfer from now on.
+    func begin(_ name: String, total: Int? = nil) { state.withLock { $0.later = Step(name: name, total: total) } }
+
+    /// Sets the bytes that the step after the transfer has handled.
+    func reach(_ bytes: Int) { state.withLock { $0.later?.bytes = bytes } }
+
+    /// Keeps the line current while `body` runs, even if no bytes move, and erases it afterwards.
+    func whileShown<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        defer { line.finish() }
+        return try await withThrowingTaskGroup(of: Void.self, returning: Value.self) { group in
+            group.addTask {
+                while true {
+                    try await Task.sleep(for: .milliseconds(250))
+                    self.line.show(self.text)
+                }
+            }
+            defer { group.cancelAll() }
+            return try await body()
+        }
+    }
+
+    var text: String {
+        let (bytes, later): (Int, Step?) = state.withLock { ($0.bytes, $0.later) }
+        guard let later else {
+            let progress = LoadProgress(bytes: bytes, total: total, seconds: seconds)
+            return step.map { progress.line(for: $0) } ?? progress.text
+        }
+        let elapsed: Double = (ContinuousClock.now - later.start) / Duration.seconds(1)
+        return LoadProgress(bytes: later.bytes, total: later.total, seconds: elapsed).line(for: later.name)
+    }
+
     /// Handles a line from standard error. A `dd` progress line updates the display, and other lines are kept for the
     /// error message.
     func read(_ line: String) {
@@ -76,10 +118,7 @@ final class LoadReport: Sendable {
     }
 
     private func show(_ change: (Int) -> Int) {
-        let bytes = state.withLock { state in
-            state.bytes = change(state.bytes)
-            return state.bytes
-        }
-        line.show(LoadProgress(bytes: bytes, total: total, seconds: seconds).text)
+        state.withLock { $0.bytes = change($0.bytes) }
+        line.show(text)
     }
 }

@@ -4,7 +4,8 @@ import Hosts
 import Planning
 package import Systems
 
-/// The step of `trivet db load` for MariaDB. It prepares with a trial on a copy, and exchanges by running the SQL.
+/// The step of `trivet db load` for MariaDB. It prepares by loading the tables beside the database or with a trial on a
+/// copy, and exchanges by renaming those tables or by running the SQL.
 package struct DatabaseLoading: Sendable {
     package enum Source: Sendable {
         /// An open file descriptor, with its size if known, its compression format and its name for messages.
@@ -80,9 +81,9 @@ extension DatabaseLoading: SwapStep {
         -> Result<MariaDBLoad.Reply, Failure>
     {
         let total: Int? = if case .file(_, let total, _, _) = source { total } else { nil }
-        let report = self.report ?? LoadReport(total: total, line: access.dialogue.makeProgressLine())
+        let step: String = isDirect ? "loading" : "copying the SQL to \(host.name)"
+        let report = self.report ?? LoadReport(total: total, line: access.dialogue.makeProgressLine(), step: step)
         self.report = report
-        defer { report.line.finish() }
         var job = load
         job.action = action
         do {
@@ -105,13 +106,14 @@ extension DatabaseLoading: SwapStep {
         let onEvent: @Sendable (MariaDBLoad.Event) -> Void = { event in
             switch event {
             case .received(let bytes): report.add(bytes)
-            case .trialBegan:
-                report.line.finish()
-                access.say("checking the SQL before it changes \(job.database)")
+            case .began(let step, let total): report.begin(step, total: total)
+            case .reached(let bytes): report.reach(bytes)
             }
         }
         let lost = Failure(.unreachable, "the connection was lost")
-        return try await access.runJob(job, on: host, data: data, stopping: stopping, ifLost: lost, onEvent: onEvent)
+        return try await report.whileShown { [data] () async throws -> MariaDBLoad.Reply in
+            try await access.runJob(job, on: host, data: data, stopping: stopping, ifLost: lost, onEvent: onEvent)
+        }
     }
 
     private var jobSource: MariaDBLoad.Source {
@@ -138,12 +140,16 @@ extension DatabaseClient {
         isAgreed: Bool
     ) async throws {
         let host = try server(try await status())
-        let load = MariaDBLoad(
+        let owner = spec.databases.first { $0.name == database }?.owner
+        var load = MariaDBLoad(
             database: database,
-            owner: spec.databases.first { $0.name == database }?.owner.name ?? database,
+            owner: owner?.name ?? database,
             login: asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database),
             asRoot: asRoot
         )
+        load.hasBackups = estate.backup != nil
+        // The application needs the other connections of a user that has a limit.
+        if let limit = owner?.connections { load.connections = max(1, min(load.connections, limit / 4)) }
         let step = DatabaseLoading(load, of: source, on: host, isDirect: isDirect)
         try await step.plan(isAgreed: isAgreed).run(in: context)
     }

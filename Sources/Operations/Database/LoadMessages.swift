@@ -1,4 +1,5 @@
 import DataStores
+import Engines
 import Planning
 
 /// The errors of `trivet db load` for MariaDB. Each says what state the database is in.
@@ -15,7 +16,7 @@ struct LoadMessages {
     func isUntouched(after error: any Error) -> Bool {
         if case .prepare = job.action { return true }
         guard let reason = (error as? MariaDBLoad.Fault)?.reason else { return false }
-        return reason == .unprepared || reason == .busy || reason == .noRoom
+        return reason == .unprepared || reason == .busy || reason == .noRoom || reason == .notSwapped
     }
 
     func failure(for error: any Error, isInterrupted: Bool) -> Failure {
@@ -33,8 +34,8 @@ struct LoadMessages {
             failure = Failure(
                 isInterrupted ? .interrupted : .unreachable,
                 "the result of the load into \(job.database) is unknown, because it continues on the host",
-                next:
-                    "check the data. The host keeps the previous data in \(job.previousData) until the load has succeeded"
+                next: "check the data. Until the load has succeeded, the host keeps the previous data in "
+                    + "\(job.previousData) or in the database \(job.replacedTables)"
             )
         } else if isInterrupted {
             let next = isUntouched ? "run the same command to start over" : again
@@ -64,6 +65,18 @@ struct LoadMessages {
                 .invalid,
                 "\(source) is not UTF-8 text, and names no other character set",
                 next: "save it as UTF-8 instead of UTF-16 or Latin-1, or start it with `SET NAMES latin1;`"
+            )
+        case .noDump:
+            Failure(
+                .invalid,
+                "\(source) is not an SQL dump",
+                next: "give the output of `mariadb-dump`. A compressed file's name must end in .gz or .zst"
+            )
+        case .longLine:
+            Failure(
+                .invalid,
+                "\(source) has a line of more than \(DumpGuard.mariaDBLine >> 20) MiB, the limit of a statement",
+                next: "check that it is an SQL dump, and make it with shorter statements"
             )
         case .noZstd:
             Failure(
@@ -99,6 +112,13 @@ struct LoadMessages {
             return Failure(.refused, "\(failed); \(state)", next: saved)
         case .notUndone:
             return Failure(.failed, "\(failed), and not all that it dropped or altered could be put back", next: saved)
+        case .notSwapped: return Failure(.refused, "the loaded tables could not be put in place")
+        case .halfSwapped:
+            return Failure(
+                .failed,
+                "the swap of the tables failed, so \(job.database) may have both old and new ones",
+                next: "run the same command again. The replaced tables stay in the database \(job.replacedTables)"
+            )
         case .dropped:
             return Failure(
                 .failed,

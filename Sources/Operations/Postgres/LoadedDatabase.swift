@@ -44,6 +44,7 @@ struct LoadedDatabase: Workflow {
         case .missingExtension:
             "list it under `postgres.databases.\(replacement.name).extensions`, and run `trivet apply --skip stacks`"
         case .missingRole: "add that user under `postgres.users`, and run `trivet apply --skip stacks`"
+        case .noDump: "give the output of `pg_dump`, which may be compressed with gzip or zstd"
         case .other: "correct that in the source, and try again"
         }
     }
@@ -59,7 +60,8 @@ extension PostgresTransfer {
         -> Failure
     {
         if let fault = error as? PostgresFault {
-            return Failure(.refused, what, host: host, words: fault.words, next: advice(fault.cause))
+            let kind: Failure.Kind = fault.cause == .noDump ? .invalid : .refused
+            return Failure(kind, what, host: host, words: fault.words, next: advice(fault.cause))
         }
         let cause = Failure.of(error, while: "the transfer")
         let words: String = [cause.what, cause.words].compactMap(\.self).joined(separator: "\n")

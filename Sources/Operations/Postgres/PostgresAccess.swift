@@ -135,7 +135,8 @@ package struct PostgresAccess: Workflow {
             _ = try await owner(of: database)
         }
         let command = PostgresStore.dump(of: database, by: PostgresLogin())
-        return workspace.connector.command(for: try estate.chosen(host), script: "exec \(command)")
+        let place: Host = try estate.chosen(host)
+        return await workspace.connector.sharedCommand(for: place, script: "exec \(command)")
     }
 
     func member(_ name: String) throws -> Host {

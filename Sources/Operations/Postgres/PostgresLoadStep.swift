@@ -58,14 +58,21 @@ struct PostgresLoadStep: SwapStep {
     /// Returns the warnings of the load.
     private func load(via access: SwapAccess) async throws -> [String] {
         let total: Int? = if case .file(_, let total) = source { total } else { nil }
-        let report = LoadReport(total: total, line: access.dialogue.makeProgressLine())
-        defer { report.line.finish() }
+        let report = LoadReport(total: total, line: access.dialogue.makeProgressLine(), step: "loading the rows")
+        return try await report.whileShown { try await transfer(reporting: report, via: access) }
+    }
+
+    private func transfer(reporting report: LoadReport, via access: SwapAccess) async throws -> [String] {
         let stopping: @Sendable () -> Bool = { access.isStopping }
         let lost = PostgresTransfer.lost
         switch source {
         case .file(let descriptor, _):
             let input = LoadInput(descriptor: descriptor)
-            let data: @Sendable () async throws -> [UInt8]? = { try await input.next(report, stopping: stopping) }
+            let data: @Sendable () async throws -> [UInt8]? = {
+                let piece: [UInt8]? = try await input.next(report, stopping: stopping)
+                if piece == nil { report.begin("finishing the rows, indexes and statistics") }
+                return piece
+            }
             let job = PostgresTransfer(from: .input, to: loaded.target, on: primary.name)
             return try await access.runJob(job, on: primary, data: data, stopping: stopping, ifLost: lost)
         case .server(let url, let password):

@@ -13,8 +13,14 @@ package enum DatabaseDump {
     ]
 
     /// Dumps a database on this host. Broken views are skipped, each with a warning on standard error.
-    package static func command(_ database: String, socket: String = DatabaseNames.socket) -> Command {
-        ShellFile(PackageResources.dump_sh).call(function, arguments(database, socket: socket), shell: ["bash"])
+    ///
+    /// - Parameter emptied: the tables whose rows are left out.
+    package static func command(_ database: String, socket: String = DatabaseNames.socket, emptied: [String] = [])
+        -> Command
+    {
+        let options: [String] = emptied.map { "--ignore-table-data=\(database).\($0)" }
+        let words: [String] = arguments(database, socket: socket, options: options)
+        return ShellFile(PackageResources.dump_sh).call(function, words, shell: ["bash"])
     }
 
     /// Dumps the named tables or views of a database on this host, or all if none is named.

@@ -38,6 +38,12 @@ package struct LoadProgress: Sendable, Equatable {
         return "\(amount), \(ByteCount.text(Int(rate))) a second\(left)"
     }
 
+    /// The progress line of one step among several. It shows the time so far whenever the bytes allow no estimate.
+    package func line(for step: String) -> String {
+        let isMeasured: Bool = bytes > 0 && bytes < (total ?? Int.max)
+        return isMeasured ? "\(step): \(text)" : "\(step): \(Age.text(Int(seconds))) so far"
+    }
+
     /// Parses the byte count from a progress line of `dd`, such as `12345 bytes (12 kB, 12 KiB) copied, 1 s, 12 kB/s`.
     package static func copied(_ line: String) -> Int? {
         let words = line.split(separator: " ", maxSplits: 2)

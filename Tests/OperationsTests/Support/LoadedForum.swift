@@ -23,6 +23,8 @@ struct LoadedForum {
 
     static let loaders = "SELECT user FROM mysql.user WHERE user LIKE 'trivet%'"
 
+    static let leftovers = "SHOW DATABASES LIKE 'trivet%'"
+
     static func with(options: [String] = [], _ body: (LoadedForum) async throws -> Void) async throws {
         try await LocalMariaDB.with(options: options) { server in
             let bench = try await Workbench()
