@@ -129,7 +129,7 @@ struct DbDumpCommand: AsyncParsableCommand {
     private static func download(_ dump: Planning.Command, in context: OperationContext) async throws {
         if StandardOutput.isTerminal { try ProcessReplacement.become(dump) }
         let status: Int32 = try await DumpDownload(context).run(dump)
-        if status != 0 { throw ExitCode(status) }
+        if status != 0 { throw SilentExit(status: status) }
     }
 }
 
