@@ -27,6 +27,8 @@ package protocol ReplaceableStore: DataStore {
     var reportsLosses: Bool { get }
     /// Describes what the current data has and its replacement lacks, such as tables.
     func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String?
+    /// Tells the operator if the swap may stop services, although ``exchangesAtomically`` is true.
+    func outage(of replacement: Replacement, via access: StoreAccess) async -> String?
     /// Returns the reason why the swap would be refused, or nil if none is known. It changes nothing.
     func obstacle(to replacement: Replacement, via access: StoreAccess) async throws -> String?
     /// Validates the replacement of a volume or database before any service is stopped, and returns the swap that is
@@ -49,6 +51,10 @@ package protocol ReplaceableStore: DataStore {
     /// Describes the files or tables written since `time`, to show the operator which changes a rollback would undo.
     func writes(to name: String, since time: Date, in point: RestorePoint, via access: StoreAccess) async throws
         -> String
+}
+
+extension ReplaceableStore {
+    package func outage(of replacement: Replacement, via access: StoreAccess) async -> String? { nil }
 }
 
 /// A validated swap of a volume or database for its replacement. It can run once the services that use the data have

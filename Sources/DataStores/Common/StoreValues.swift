@@ -12,6 +12,8 @@ package struct Replacement: Sendable, Equatable {
     package var table: String?
     /// The host to use if several hosts have local data of that name.
     package var host: String?
+    /// Whether no other data changes with it, so that its store chooses the services to stop.
+    package var isAlone = false
 
     package init(name: String, other: String, aside: String, table: String? = nil, host: String? = nil) {
         self.name = name

@@ -27,7 +27,6 @@ package struct DatabaseReplacement: Sendable, Equatable {
 
     /// Runs all checks and then replaces the tables. The command prints 1 if old tables were moved to ``aside``.
     var command: Command {
-        let text = Quote.sqlString
         let move = TableMove(from: database, to: aside, replacedFrom: other, only: table.map { [$0] })
         return DatabaseCommands.run(
             within: DatabaseCommands.longWorkTimeout,
@@ -45,17 +44,33 @@ package struct DatabaseReplacement: Sendable, Equatable {
                     END IF;
                     CREATE DATABASE \(Quote.sqlName(aside)) CHARACTER SET utf8mb4;
                     \(move.statements)
-                    BEGIN
-                        DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
-                        \(Self.dropEmpty(other))
-                        \(Self.dropEmpty(aside))
-                    END;
-                    SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = \(text(aside));
+                    \(ending)
                 END //
 
                 """
             )
         )
+    }
+
+    /// Drops the databases that are left without tables, and prints 1 if ``aside`` stays.
+    private var ending: String {
+        """
+        BEGIN
+            DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
+            \(Self.dropEmpty(other))
+            \(Self.dropEmpty(aside))
+        END;
+        SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = \(Quote.sqlString(aside));
+        """
+    }
+
+    /// The same as input for a client, after a ``StepwiseSwap``.
+    var tidying: String { "DELIMITER //\nBEGIN NOT ATOMIC\n\(ending)\nEND //\n" }
+
+    /// An SQL condition for the database whose comment records an unfinished ``StepwiseSwap`` of ``database``.
+    var isUnfinishedSwap: String {
+        let start = Quote.sqlString("\(DatabaseNames.swapping)/\(database)/")
+        return "LOCATE(BINARY \(start), schema_comment) = 1"
     }
 
     /// Prints the reason why ``command`` would be refused, or nothing. It changes nothing.
@@ -75,6 +90,8 @@ package struct DatabaseReplacement: Sendable, Equatable {
         let text = Quote.sqlString
         return """
             COALESCE(
+                (SELECT 'an earlier replacement has not finished' FROM information_schema.schemata
+                    WHERE \(isUnfinishedSwap) LIMIT 1),
                 (SELECT 'they were not restored to the end' FROM information_schema.schemata
                     WHERE schema_name = \(text(other)) AND schema_comment = \(Quote.sqlString(DatabaseNames.unfinished))),
                 (SELECT IF(COUNT(*), NULL, 'there are no such tables to take their place')

@@ -1,4 +1,3 @@
-import AgentAPI
 package import Estate
 package import Planning
 import Systems
@@ -41,6 +40,8 @@ extension MariaDBStore {
         guard replacement.table == nil else { return nil }
         let other = replacement.other
         let server = try await server(via: access)
+        // The tables that an unfinished swap has moved already would count as lost.
+        guard await survey(of: replacement, via: access)?.unfinished == nil else { return nil }
         let result = try await access.hosts.run(DatabaseReplacement(replacement).without, on: server)
         guard result.succeeded else {
             throw Failure(
@@ -57,6 +58,26 @@ extension MariaDBStore {
             "\(replacement.name) will lose \(names), which \(other) does not have; views on those tables will stop working"
     }
 
+    package func outage(of replacement: Replacement, via access: StoreAccess) async -> String? {
+        guard let found = await survey(of: replacement, via: access) else { return nil }
+        // A copy that has yet to be restored probably has as many tables.
+        let renames: Int = found.currentTables + (found.otherTables > 0 ? found.otherTables : found.currentTables)
+        guard renames > TableRename.mostAtOnce || found.unfinished != nil else { return nil }
+        return "the services that write to \(replacement.name) may stop while about \(renames) tables move"
+    }
+
+    /// A single server blocks only the tables that it renames, so it needs no steps.
+    private func mayTakeSteps(_ replacement: Replacement, in estate: Estate) -> Bool {
+        replacement.isAlone && replacement.table == nil && estate.database?.engine == .galera
+    }
+
+    private func survey(of replacement: Replacement, via access: StoreAccess) async -> StepwiseSwap.Survey? {
+        guard mayTakeSteps(replacement, in: access.estate), let host = try? await server(via: access) else {
+            return nil
+        }
+        return try? await StepwiseExchange.makeSwap(DatabaseReplacement(replacement), on: host, via: access).survey()
+    }
+
     /// Returns the reason why MariaDB would refuse the replacement, such as a trigger, or nil if there is none.
     package func obstacle(to replacement: Replacement, via access: StoreAccess) async throws -> String? {
         try await access.lines(of: DatabaseReplacement(replacement).check, on: server(via: access)).first
@@ -64,6 +85,11 @@ extension MariaDBStore {
 
     package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
         let server = try await server(via: access)
+        if mayTakeSteps(replacement, in: access.estate),
+            let exchange = try await StepwiseExchange.prepare(replacement, on: server, via: access)
+        {
+            return exchange
+        }
         let members = DatabaseSystem.members(of: access.estate, try Self.spec(of: access.estate)).map(\.name)
         return TableExchange(
             replacement: replacement,
@@ -87,10 +113,7 @@ private struct TableExchange: DataExchange {
             of: access.hosts,
             time: access.time
         ) { access.say($0) }
-        return try await replacer.run {
-            guard access.estate.backup != nil else { return }
-            _ = try? await access.hosts.ask(BackupsAPI.request, [BackupItem(.database, replacement.name)], within: 30)
-        }
+        return try await replacer.run { await access.requestBackup(ofDatabase: replacement.name) }
     }
 }
 

@@ -88,6 +88,13 @@ package struct PendingSwap: Sendable, Hashable {
         )
     }
 
+    /// The replacement of a database's tables in several statements. It is stored like the restore of a dump.
+    package static func tableSwap(of database: BackupItem, stacks: [String], command: String) -> PendingSwap {
+        var stored = record(of: database.rawValue, items: [database], stacks: stacks)
+        stored.restoreCommand = command
+        return PendingSwap(decoding: stored)
+    }
+
     /// - Parameter stacks: the restored stack, followed by the other stacks that write to its data.
     package static func stackRestore(
         of name: String,

@@ -44,6 +44,8 @@ package enum DatabaseNames {
     static let metricsUser = "prometheus"
     /// The database comment that marks an unfinished restore.
     package static let unfinished = "trivet is restoring it"
+    /// The start of the comment that records a swap in steps. It continues with `/DATABASE/REPLACEMENT/in` or `out`.
+    package static let swapping = "trivet is swapping tables"
     /// The database comment that marks a copy that was restored under a different name.
     package static let copy = "trivet restored it beside the one that is there"
     /// The subject of the client certificate that a password login requires.

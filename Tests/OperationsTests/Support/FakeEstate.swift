@@ -140,6 +140,8 @@ final class FakeEstate: HostAccess {
             case "systemctl" where command == HostReboot.reboot: state.reboot(host)
             case _ where state.hasPostgres && "\(command)".contains("psql"): try state.psql(command)
             case _ where command.input?.contains("RENAME TABLE") == true: state.exchangeTables(command.input ?? "")
+            case _ where command.input?.contains("AS table_counts") == true:
+                CommandResult(status: 0, output: #"["1", "1"]"#)
             case _ where command.input?.contains("SELECT why") == true:
                 CommandResult(status: 0, output: state.swapObstacle)
             case _ where command.input?.contains("SELECT EXISTS") == true:

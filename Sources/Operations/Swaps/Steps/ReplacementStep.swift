@@ -30,6 +30,8 @@ struct ReplacementStep: SwapStep {
     /// - Parameter text: the step's line of the plan, in place of the store's.
     init(_ replacement: Replacement, in store: any ReplaceableStore, role: Role, losses: Losses, text: String? = nil) {
         self.store = store
+        var replacement = replacement
+        if case .alone = role { replacement.isAlone = true }
         self.replacement = replacement
         self.role = role
         self.losses = store.reportsLosses ? losses : .ignored
@@ -37,10 +39,12 @@ struct ReplacementStep: SwapStep {
     }
 
     func describe(via access: SwapAccess) async throws -> [String] {
-        guard losses == .shownInPlan, let lost = try await store.losses(of: replacement, via: access.store) else {
-            return ["  ~ \(text)"]
+        var lines: [String] = ["  ~ \(text)"]
+        if losses == .shownInPlan, let lost = try await store.losses(of: replacement, via: access.store) {
+            lines.append("  - \(lost)")
         }
-        return ["  ~ \(text)", "  - \(lost)"]
+        if let outage = await store.outage(of: replacement, via: access.store) { lines.append("  ! \(outage)") }
+        return lines
     }
 
     func prepare(via access: SwapAccess) async throws {

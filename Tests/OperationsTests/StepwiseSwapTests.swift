@@ -1,0 +1,50 @@
+import Glibc
+import Planning
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import DataStores
+
+@Suite(.serialized, .enabled(if: geteuid() == 0, "needs root"), .patientTimeouts) struct `Swapping tables in steps` {
+    private struct Interrupted: Error {}
+
+    @Test func `a swap that is interrupted after any statement never mixes tables, and a later run finishes it`()
+        async throws
+    {
+        try await LoadedForum.with { forum async throws in
+            try await forum.run("CREATE DATABASE copy; CREATE TABLE copy.post SELECT 7 AS id")
+            let replacement = DatabaseReplacement(database: "forum", other: "copy", aside: "aside")
+            let server = MariaDBServer(socket: forum.server.socket)
+            var hasOldTables: Bool?
+            for _ in 0..<10 where hasOldTables == nil {
+                // Each run gets to change one thing.
+                let changes = Mutex(0)
+                let swap = StepwiseSwap(replacement: replacement) { (sql: String) async throws -> [String] in
+                    let count: Int = changes.withLock { (count: inout Int) -> Int in
+                        if !sql.contains("JSON_ARRAY") { count += 1 }
+                        return count
+                    }
+                    guard count <= 1 else { throw Interrupted() }
+                    return try await server.query(sql)
+                }
+                hasOldTables = try? await swap.run { _ in }
+                let states: [[String]] = [["post", "visit"], [], ["post"]]
+                let tables: [String] = try await forum.run("SHOW TABLES")
+                #expect(states.contains(tables))
+                guard hasOldTables == nil else { continue }
+                let obstacles: [String] = try await forum.run(replacement.check.input ?? "")
+                #expect(obstacles == ["an earlier replacement has not finished"])
+            }
+            #expect(hasOldTables == true)
+            #expect(try await forum.run("SELECT id FROM post; SELECT id FROM aside.visit") == ["7", "9"])
+            #expect(try await forum.run("SHOW DATABASES LIKE 'copy'").isEmpty)
+        }
+    }
+
+    @Test func `many tables are divided into statements of a hundred`() {
+        let names: [String] = (0..<250).map { "t\($0)" }
+        let sizes: [Int] = TableRename.batches(of: names).map(\.count)
+        #expect(sizes == [100, 100, 50])
+    }
+}
