@@ -26,6 +26,18 @@ import Testing
         """
     }
 
+    @Test func `a table counts as replaced only under its heading, and only before other SQL`() {
+        let headed: String = "-- Table structure for table `a`\n--\n\n" + Self.table("a")
+        let dump: String = Self.opening + headed + Self.table("b") + Self.closing
+        let found: [Set<String>] = [dump, "INSERT INTO c SELECT * FROM a;\n" + dump].map { (text: String) in
+            var outline = DumpOutline()
+            outline.read(Array(text.utf8))
+            return outline.replacedTables
+        }
+        let expected: [Set<String>] = [["a"], []]
+        #expect(found == expected)
+    }
+
     private static func layout(_ body: String) -> DumpLayout? {
         let text: String = opening + body + closing
         var outline = DumpOutline()

@@ -1,3 +1,4 @@
+import Escaping
 import Glibc
 import Hosts
 import Planning
@@ -54,6 +55,30 @@ import Testing
             let failure = try await forum.load("head -c 1000 /dev/zero")
             #expect(failure?.kind == .invalid)
             #expect(failure?.what == "input is not an SQL dump; forum was not changed")
+        }
+    }
+
+    @Test func `a load removes the tables that a killed one has left`() async throws {
+        try await LoadedForum.with { forum async throws in
+            for name in [StagedTables.prefix(of: "forum") + "x", StagedTables.aside(of: "forum")] {
+                try await forum.run("CREATE DATABASE \(name); CREATE TABLE \(name).post (id INT)")
+            }
+            #expect(try await forum.load("cat dump") == nil)
+            #expect(try await forum.rows() == ["1", "9"])
+            #expect(try await forum.run(LoadedForum.leftovers).isEmpty)
+        }
+    }
+
+    @Test func `the replay of the binary log includes the databases of a load`() async throws {
+        try await LoadedForum.with { forum async throws in
+            let patterns: [String] = BinaryLogReplay.patterns(for: "forum").map { Quote.sqlString($0) }
+            let names: [String] = [StagedTables.prefix(of: "forum") + "x", StagedTables.prefix(of: "wiki") + "x"]
+            var found: [String] = []
+            for name in names + ["forum", StagedTables.aside(of: "forum")] {
+                let tests: [String] = patterns.map { "'\(name).post' LIKE \($0)" }
+                found += try await forum.run("SELECT \(tests.joined(separator: " OR "))")
+            }
+            #expect(found == ["1", "0", "1", "1"])
         }
     }
 }

@@ -39,9 +39,14 @@ struct BinaryLogReplay {
     var serverOptions: [String] {
         [
             "--relay-log=\(DatabaseNames.changes)", "--server-id=2", "--skip-slave-start",
-            "--replicate-wild-do-table=\(Escape.sqlPattern(database)).%",
             "--slave-skip-errors=\(Self.harmlessErrors.map(String.init).joined(separator: ","))",
-        ]
+        ] + Self.patterns(for: database).map { "--replicate-wild-do-table=\($0)" }
+    }
+
+    /// Returns the patterns of the tables to replay. A load writes its rows in another database (see ``StagedTables``).
+    static func patterns(for database: String, withLoads: Bool = true) -> [String] {
+        let own: [String] = [database, StagedTables.aside(of: database)].map { "\(Escape.sqlPattern($0)).%" }
+        return withLoads ? own + ["\(Escape.sqlPattern(StagedTables.prefix(of: database)))%.%"] : own
     }
 
     /// Gives the server the logs as its relay logs. It must not be running yet.
@@ -55,15 +60,35 @@ struct BinaryLogReplay {
     func run(on server: MariaDBServer, of temporary: TemporaryMariaDB, skippedViews: [String]) async throws {
         for view in skippedViews { try await createPlaceholder(for: view, on: server) }
         guard let span = try await span(after: position(of: server), in: temporary) else { return }
-        try await server.query(
-            """
-            CHANGE MASTER TO MASTER_HOST = 'nobody',
-                RELAY_LOG_FILE = \(Quote.sqlString(span.first.log)), RELAY_LOG_POS = \(span.first.position);
+        let start = """
             START SLAVE SQL_THREAD UNTIL
                 RELAY_LOG_FILE = \(Quote.sqlString(span.end.log)), RELAY_LOG_POS = \(span.end.position)
             """
+        try await server.query(
+            """
+            CREATE DATABASE \(Quote.sqlName(StagedTables.aside(of: database)));
+            CHANGE MASTER TO MASTER_HOST = 'nobody',
+                RELAY_LOG_FILE = \(Quote.sqlString(span.first.log)), RELAY_LOG_POS = \(span.first.position);
+            \(start)
+            """
         )
-        try await awaitEnd(on: server)
+        guard let error = try await awaitEnd(on: server) else { return }
+        guard try await isLoadBeforeBackup(error, on: server) else { throw JobFailure(error) }
+        // The load matters only from its swap on, which then fails for lack of its tables.
+        let patterns: String = Self.patterns(for: database, withLoads: false).joined(separator: ",")
+        try await server.query("SET GLOBAL replicate_wild_do_table = \(Quote.sqlString(patterns));\n\(start)")
+        guard let later = try await awaitEnd(on: server) else { return }
+        guard later.containsBytes(StagedTables.prefix(of: database)) else { throw JobFailure(later) }
+        throw JobFailure("this backup was made during `trivet db load`; choose a time after the next backup")
+    }
+
+    /// Whether the replay has stopped at a load that began before the backup. None of its tables may exist, because its
+    /// swap would otherwise put incomplete ones in place.
+    private func isLoadBeforeBackup(_ error: String, on server: MariaDBServer) async throws -> Bool {
+        let prefix: String = StagedTables.prefix(of: database)
+        guard error.containsBytes(prefix) else { return false }
+        let isStaged = "LOCATE(\(Quote.sqlString(prefix)), schema_name) = 1"
+        return try await server.number("SELECT COUNT(*) FROM information_schema.schemata WHERE \(isStaged)") == 0
     }
 
     /// Creates a broken view in place of one that the backup left out, because the logs may alter, rename or drop it.
@@ -114,15 +139,15 @@ struct BinaryLogReplay {
         return (ChangeSpan.Place(log: fields[0], position: start), ChangeSpan.Place(log: fields[2], position: end))
     }
 
-    private func awaitEnd(on server: MariaDBServer) async throws {
+    /// Returns the error at which the replay has stopped, or nil if it is complete.
+    private func awaitEnd(on server: MariaDBServer) async throws -> String? {
         while true {
             let lines = try await server.query("SHOW SLAVE STATUS", options: ["--vertical", "--column-names"])
             let field = { (name: String) in lines.lazy.compactMap { $0.bytes(after: " \(name): ") }.first }
             guard let isRunning = field("Slave_SQL_Running"), let errorNumber = field("Last_SQL_Errno") else {
                 throw JobFailure("the temporary MariaDB does not report the state of the replay")
             }
-            guard errorNumber == "0" else { throw JobFailure(field("Last_SQL_Error") ?? "error \(errorNumber)") }
-            if isRunning == "No" { return }
+            if isRunning == "No" { return errorNumber == "0" ? nil : field("Last_SQL_Error") ?? "error \(errorNumber)" }
             try await TaskClock.sleep(for: .milliseconds(200))
         }
     }

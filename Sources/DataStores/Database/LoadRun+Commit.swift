@@ -9,25 +9,27 @@ import Systems
 extension LoadRun {
     private var ownClient: MariaDBClient { MariaDBClient(login: request.login, database: request.database) }
 
-    /// Runs the stored SQL to its end, even after SIGTERM. Returns whether the dump of the previous data stays.
-    func commit() async throws -> Bool {
+    /// Runs the stored SQL to its end, even after SIGTERM.
+    func commit() async throws -> MariaDBLoad.Reply {
         signal(SIGTERM) { _ in }
-        return try await stage.locked { () -> Bool in
+        return try await stage.locked { () -> MariaDBLoad.Reply in
+            var reply = MariaDBLoad.Reply()
             let plan: LoadStage.Plan = try await Fault.reporting(.unprepared) { try stage.plan() }
-            if plan.isStaged, let layout = plan.layout {
-                try await swapIn(layout.names)
+            if let start = plan.stagedSince, let layout = plan.layout {
+                let end: Int = try await swapIn(layout.names)
+                reply.stagedPeriod = min(start, end)...end
                 await stage.remove()
-                return false
+                return reply
             }
             let before = try await Fault.reporting(.unprepared) { try await savePreviousData() }
             let root = LoadingAccount(for: "load", of: request.database, rights: Self.rootRights, on: live.server)
             let account: LoadingAccount? = request.asRoot ? root : nil
             let outcome = await Result.of { try await runStored(plan, as: account, since: before) }
             await account?.retire(inFavourOf: live, notes: notes)
-            let keepsPreviousData = try outcome.get()
+            reply.keepsPreviousData = try outcome.get()
             await stage.remove()
-            if !keepsPreviousData { try? HostFile.remove(request.previousData) }
-            return keepsPreviousData
+            if !reply.keepsPreviousData { try? HostFile.remove(request.previousData) }
+            return reply
         }
     }
 

@@ -4,13 +4,15 @@ import FoundationEssentials
 import Hosts
 import Planning
 import Systems
+import Timeouts
 
 /// The steps for a dump that only replaces whole tables. Its rows are written once, over several connections.
 extension LoadRun {
     /// Each further connection needs this many bytes of SQL to be worth its start.
     private static let leastShare = 2 << 20
 
-    var staged: StagedTables { StagedTables(for: live, aside: request.replacedTables) }
+    var staged: StagedTables { StagedTables(for: live, token: request.token) }
+    var unixTime: Int { Int(TaskClock.date.timeIntervalSince1970) }
 
     /// Loads the tables beside the current ones, which also serves as their trial.
     func loadBeside(_ plan: LoadStage.Plan, like state: LoadTarget.State) async throws {
@@ -31,19 +33,21 @@ extension LoadRun {
         try outcome.get()
     }
 
-    /// Renames the loaded tables into the database, and drops those that they replace.
-    func swapIn(_ names: [String]) async throws {
+    /// Renames the loaded tables into the database, and drops those that they replace. Returns the Unix time of the swap.
+    func swapIn(_ names: [String]) async throws -> Int {
         meter.begin("swapping the tables")
         let outcome = await Result.of { () -> Void in try await staged.publish(names) }
+        let time: Int = unixTime
         if case .success = outcome {
-            await requestBackup()
             meter.begin("dropping the replaced tables")
             if case .failure = await Result.of({ () -> Void in try await staged.dropReplaced() }) {
                 notes.warn("the replaced tables remain; remove them with `trivet db drop \(request.replacedTables)`")
             }
         }
         try? await staged.dropNew()
+        await requestBackup()
         try outcome.get()
+        return time
     }
 
     /// Runs the stored SQL, over several connections if it has a layout.
@@ -83,7 +87,8 @@ extension LoadRun {
         return "\(line.bytes(before: " at line ")) at line \(share.dumpLine(of: number)):\(message)"
     }
 
-    /// The binary log has the new rows under another database's name, so a point-in-time restore needs a new backup.
+    /// A point-in-time restore cannot reach the new tables from a backup that was made while they were loaded. The job
+    /// requests the next one itself, because the operator may have left.
     private func requestBackup() async {
         guard request.hasBackups, let agent = job.agent else { return }
         let items: [BackupItem] = [BackupItem(.database, request.database)]

@@ -159,15 +159,17 @@ struct LoadRun: Sendable {
     /// with SQL that does more than replace tables.
     private func check(_ outline: DumpOutline) async throws {
         meter.begin("checking \(request.database)")
-        try await staged.dropNew()
+        try await staged.dropAbandoned()
         let state = try await live.state()
         var plan = LoadStage.Plan(size: outline.size, layout: outline.layout)
         if state.objects.isEmpty, plan.layout != nil || !request.asRoot { return try stage.save(plan) }
-        if let layout = plan.layout { plan.isStaged = try await staged.canReplace(layout.names) }
+        if let names = plan.layout?.names, try await staged.canReplace(names), try await staged.fitsOneStatement(names) {
+            plan.stagedSince = unixTime
+        }
         try stage.save(plan)
-        guard !plan.isStaged else { return try await loadBeside(plan, like: state) }
+        guard plan.stagedSince == nil else { return try await loadBeside(plan, like: state) }
         let replaced: [String] = state.objects.map(\.name).filter { outline.replacedTables.contains($0) }
-        try await trial(on: state, sqlSize: plan.size, replacing: Array(replaced.prefix(5000)))
+        try await trial(on: state, sqlSize: plan.size, replacing: replaced)
     }
 
     /// Runs the SQL on a copy of the database, with rights on that database only.

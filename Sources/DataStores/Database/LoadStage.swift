@@ -13,8 +13,8 @@ struct LoadStage: Sendable {
         /// The bytes of SQL.
         var size: Int
         var layout: DumpLayout?
-        /// Whether the layout's tables have been loaded as ``StagedTables``.
-        var isStaged = false
+        /// The Unix time from which the layout's tables have been loaded as ``StagedTables``, or nil if they are not.
+        var stagedSince: Int?
     }
 
     /// The extension of the temporary files. zstd is several times faster, but an older host may lack it.

@@ -44,6 +44,8 @@ package struct MariaDBLoad: HostJob {
         package var keepsPreviousData = false
         /// What the SQL has removed or changed besides.
         package var warnings: [String] = []
+        /// The Unix times between which the new tables were beside the database, if they were renamed into it.
+        package var stagedPeriod: ClosedRange<Int>?
     }
 
     package struct Fault: Error, Codable {
@@ -74,8 +76,8 @@ package struct MariaDBLoad: HostJob {
             case unprepared
             /// The loaded tables could not be renamed into the database, which has its old tables.
             case notSwapped
-            /// The same, but some old tables may be in ``MariaDBLoad/replacedTables``.
-            case halfSwapped
+            /// The database has either all loaded tables or all old ones, but MariaDB does not say which.
+            case swapUnknown
             /// The real load has failed, and nothing was put back.
             case rejected
             /// The real load has failed, and the tables that it had dropped are back.
@@ -139,7 +141,7 @@ package struct MariaDBLoad: HostJob {
     package var previousData: String { "\(directory)/\(database)-before-\(token).sql.gz" }
 
     /// The database that has the replaced tables while loaded ones are renamed into their place.
-    package var replacedTables: String { "trivet_replaced_\(token)" }
+    package var replacedTables: String { StagedTables.aside(of: database) }
 
     package func run(in job: HostJobContext<Event>) async throws -> Reply {
         let run = LoadRun(self, in: job)
@@ -149,7 +151,7 @@ package struct MariaDBLoad: HostJob {
             case .prepare(let source):
                 let stopped = Fault(.unprepared, "the job was stopped")
                 reply.isEmpty = try await untilTerminated(throwing: stopped) { try await !run.prepare(source) }
-            case .commit: reply.keepsPreviousData = try await run.commit()
+            case .commit: reply = try await run.commit()
             case .discard: try await run.discard()
             case .direct(let source): try await run.loadDirectly(source)
             }

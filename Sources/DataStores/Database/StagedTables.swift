@@ -5,19 +5,30 @@ import Systems
 /// The tables of a dump, which are loaded into a database of their own and then renamed into the real one.
 struct StagedTables: Sendable {
     private let live: LoadTarget
-    /// The database of the new tables. Its name never changes, so that a load removes what a killed one has left.
+    /// The database of the new tables. Its name is unique, so that loads on two hosts cannot fill the same one.
     let database: String
-    /// The database of the replaced tables, until all new ones are in place.
-    private let aside: String
 
     private var server: MariaDBServer { live.server }
+    private var aside: String { Self.aside(of: live.database) }
     /// Keeps backups from saving a database.
     private static let mark = "COMMENT \(Quote.sqlString(DatabaseNames.unfinished))"
 
-    init(for live: LoadTarget, aside: String) {
+    init(for live: LoadTarget, token: String) {
         self.live = live
-        self.aside = aside
-        database = "trivet_load_\(Digest.sha256(live.database).prefix(12))"
+        database = Self.prefix(of: live.database) + token
+    }
+
+    /// The start of the names of the databases in which loads into `database` put their new tables.
+    static func prefix(of database: String) -> String { "trivet_load_\(Digest.sha256(database).prefix(12))_" }
+
+    /// The database that has the replaced tables of `database` until they are dropped.
+    static func aside(of database: String) -> String { "trivet_unloaded_\(Digest.sha256(database).prefix(12))" }
+
+    /// Whether one statement can swap the tables without holding up other databases. Only Galera does that.
+    func fitsOneStatement(_ names: [String]) async throws -> Bool {
+        let replaced: Set<String> = Set(try await tables(of: live.database)).intersection(names)
+        guard names.count + replaced.count > TableRename.mostAtOnce else { return true }
+        return try await server.number("SELECT IF(@@wsrep_on, 1, 0)") == 0
     }
 
     /// Whether renaming has the same result as the dump's `DROP TABLE`. A table with a trigger cannot be renamed, and
@@ -44,7 +55,7 @@ struct StagedTables: Sendable {
     func fill(like creation: String, _ body: (MariaDBClient) async throws -> Void) async throws {
         let name = Quote.sqlName(database)
         let options: String = creation.bytes(after: Quote.sqlName(live.database)) ?? ""
-        let account = LoadingAccount(for: "stage", of: database, rights: [], on: server)
+        let account: LoadingAccount = loader(of: database)
         try await withCleanup {
             try await server.query("CREATE DATABASE \(name)\(options);\nALTER DATABASE \(name) \(Self.mark)")
             try await account.create()
@@ -54,26 +65,20 @@ struct StagedTables: Sendable {
         }
     }
 
-    /// Puts the new tables in place, or else puts the old ones back.
+    /// Puts all new tables in place in one statement, so that neither an application nor a crash finds a mixture.
     func publish(_ names: [String]) async throws {
         let present: Set<String> = try await MariaDBLoad.Fault.reporting(.unprepared) { try await beginSwap(of: names) }
-        let size: Int = names.count * 2 <= TableRename.mostAtOnce ? TableRename.mostAtOnce : TableRename.batchSize / 2
-        var done: [[TableRename]] = []
-        do {
-            for batch in TableRename.batches(of: names, size: size) {
-                let leaving: [TableRename] = batch.filter { present.contains($0) }.map {
-                    TableRename(table: $0, origin: live.database, destination: aside)
-                }
-                let arriving: [TableRename] = batch.map {
-                    TableRename(table: $0, origin: database, destination: live.database)
-                }
-                try await server.query(TableRename.statement(leaving + arriving))
-                done.append(leaving + arriving)
-            }
-        } catch {
-            let isUndone: Bool = (try? await undo(done, of: names)) ?? false
-            if !isUndone { _ = try? await server.query("ALTER DATABASE \(Quote.sqlName(aside)) COMMENT ''") }
-            throw MariaDBLoad.Fault(isUndone ? .notSwapped : .halfSwapped, after: error)
+        let leaving: [TableRename] = names.filter { present.contains($0) }.map {
+            TableRename(table: $0, origin: live.database, destination: aside)
+        }
+        let arriving: [TableRename] = names.map { TableRename(table: $0, origin: database, destination: live.database) }
+        do { try await server.query(TableRename.statement(leaving + arriving)) } catch {
+            // The statement may have succeeded although its response was lost.
+            let waiting: Int? = (try? await tables(of: database))?.count
+            let setAside: Int? = (try? await tables(of: aside))?.count
+            guard waiting == names.count, setAside == 0 else { throw MariaDBLoad.Fault(.swapUnknown, after: error) }
+            try? await dropReplaced()
+            throw MariaDBLoad.Fault(.notSwapped, after: error)
         }
     }
 
@@ -81,26 +86,35 @@ struct StagedTables: Sendable {
 
     func dropReplaced() async throws { try await drop(aside) }
 
+    /// Drops the new tables and the accounts of earlier loads that were killed.
+    func dropAbandoned() async throws {
+        let start = Quote.sqlString(Self.prefix(of: live.database))
+        let found: [[String]] = try await live.rows(
+            """
+            SELECT JSON_ARRAY(schema_name) FROM information_schema.schemata
+            WHERE LOCATE(BINARY \(start), schema_name) = 1
+            """
+        )
+        for name in found.compactMap(\.first) {
+            try await loader(of: name).drop()
+            try await drop(name)
+        }
+    }
+
+    private func loader(of name: String) -> LoadingAccount {
+        LoadingAccount(for: "stage", of: name, rights: [], on: server)
+    }
+
     /// Returns the tables that the real database has now.
     private func beginSwap(of names: [String]) async throws -> Set<String> {
         guard try await canReplace(names), try await tables(of: database).count == names.count else {
             throw JobFailure("the loaded tables have changed, or a trigger, view or foreign key is now in their way")
         }
-        try await server.query("CREATE DATABASE \(Quote.sqlName(aside)) \(Self.mark)")
+        // A killed load leaves tables there only after its swap has succeeded.
+        try await dropReplaced()
+        // A replay of the binary log has this database already.
+        try await server.query("CREATE DATABASE IF NOT EXISTS \(Quote.sqlName(aside)) \(Self.mark)")
         return Set(try await tables(of: live.database))
-    }
-
-    /// Returns whether the real database certainly has its old tables again.
-    private func undo(_ batches: [[TableRename]], of names: [String]) async throws -> Bool {
-        for batch in batches.reversed() {
-            let renames: [TableRename] = batch.reversed().map { $0.reversed }
-            try await server.query(TableRename.statement(renames))
-        }
-        guard try await tables(of: aside).isEmpty, try await tables(of: database).count == names.count else {
-            return false
-        }
-        try? await dropReplaced()
-        return true
     }
 
     private func tables(of database: String) async throws -> [String] {

@@ -12,8 +12,6 @@ struct TableRename: Sendable, Equatable {
     let origin: String
     let destination: String
 
-    var reversed: TableRename { TableRename(table: table, origin: destination, destination: origin) }
-
     /// Returns a statement that moves all of the tables or none. It gives up on a locked table before a client does.
     static func statement(_ renames: [TableRename]) -> String {
         let clauses: [String] = renames.map { (rename: TableRename) -> String in

@@ -114,6 +114,8 @@ struct DumpLayoutReader: Sendable {
             let parent: ArraySlice<UInt8> = rest.identifier
             guard rest.bytes[parent.endIndex...].starts(with: " (".utf8) else { return .unknown }
             tables[tables.count - 1].parents.append(String(decoding: parent.unquoted(by: "`"), as: UTF8.self))
+        } else if line.contains("REFERENCES") || line.contains("references") {
+            return .unknown
         }
         if line.starts(withAnyOf: Self.engines) { hasEngine = true }
         guard scanner.hasEnded else { return .definition }

@@ -18,6 +18,9 @@ package struct DumpOutline: Sendable {
     private var isInserting = false
     private var endsAfterRow = false
     private var lineCount = 0
+    /// Whether only comments and blank lines have followed the heading of a dump's table.
+    private var followsHeading = false
+    private var hasOtherSQL = false
     /// The size of the SQL in bytes.
     package private(set) var size = 0
     /// Whether the SQL has anything but blank lines and `--` comments.
@@ -25,7 +28,7 @@ package struct DumpOutline: Sendable {
     /// The first line that is not UTF-8, although the SQL has named no character set before it. A dump's lenient SQL
     /// mode makes MariaDB store question marks for such text.
     package private(set) var firstMisreadLine: Int?
-    /// The tables that `mariadb-dump` drops in order to create them again.
+    /// The tables that `mariadb-dump` drops in order to create them again, before other SQL could read their rows.
     package private(set) var replacedTables: Set<String> = []
 
     package init() {}
@@ -65,19 +68,32 @@ package struct DumpOutline: Sendable {
             let text = line.bytes.drop { $0 == UInt8(ascii: " ") || (9...13).contains($0) }
             hasStatement = !text.isEmpty && !text.starts(with: "--".utf8)
         }
+        noteReplacement(in: line)
         switch line.bytes.first {
         case UInt8(ascii: "-"): return read(comment: line)
         case UInt8(ascii: "C") where line.starts(with: "CREATE "): isInserting = false
         case UInt8(ascii: "I"), UInt8(ascii: "R"): isInserting = true
-        case UInt8(ascii: "D") where line.starts(with: "DROP TABLE "):
-            dropsTable = true
-            let name = String(decoding: line.identifier.unquoted(by: "`"), as: UTF8.self)
-            if openDumps > 0 { replacedTables.insert(name) }
+        case UInt8(ascii: "D"): dropsTable = dropsTable || line.starts(with: "DROP TABLE ")
         case UInt8(ascii: "/") where line.starts(with: Self.saving): isCharacterSetSaved = true
         case UInt8(ascii: "/") where line.starts(with: Self.restoring): isCharacterSetSaved = false
         default: break
         }
         if !namesCharacterSet, firstMisreadLine == nil { checkEncoding(of: line) }
+    }
+
+    /// A `DROP TABLE` without a heading may belong to the body of a routine.
+    private mutating func noteReplacement(in line: DumpLine) {
+        guard !hasOtherSQL, !line.equals("") else { return }
+        guard !line.starts(with: "--") else {
+            if line.starts(with: "-- Table structure for table ") { followsHeading = true }
+            return
+        }
+        if openDumps <= 0 {
+            hasOtherSQL = !line.starts(withAnyOf: ["/*M!999999\\- ", "/*!999999\\- "])
+        } else if followsHeading, line.starts(with: "DROP TABLE IF EXISTS `") {
+            replacedTables.insert(String(decoding: line.identifier.unquoted(by: "`"), as: UTF8.self))
+        }
+        followsHeading = false
     }
 
     private mutating func read(comment line: DumpLine) {

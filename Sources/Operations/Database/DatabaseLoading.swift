@@ -1,3 +1,4 @@
+import AgentAPI
 import DataStores
 package import Estate
 import Hosts
@@ -60,6 +61,7 @@ extension DatabaseLoading: SwapStep {
         if !isDirect { access.say("loading; from now on, the host continues even if this command is interrupted") }
         switch await perform(isDirect ? .direct(jobSource) : .commit, via: access) {
         case .success(let reply):
+            if let period = reply.stagedPeriod { try await closeBackupGap(after: period, via: access) }
             var lines = ["loaded \(name) into \(load.database): \(report?.summary ?? "")"] + reply.warnings
             if reply.keepsPreviousData {
                 lines.append("the previous data stays in \(load.previousData) on \(host.name)")
@@ -67,6 +69,25 @@ extension DatabaseLoading: SwapStep {
             return .changed(lines.joined(separator: "\n"))
         case .failure(let failure):
             return isUntouched ? .unchanged(after: failure) : .unknown(after: failure)
+        }
+    }
+
+    /// Waits for a new backup if the last one may have been made while the new tables were beside the database. That
+    /// backup lacks them, and the binary log after it has only a part of their rows.
+    private func closeBackupGap(after period: ClosedRange<Int>, via access: SwapAccess) async throws {
+        guard load.hasBackups else { return }
+        let item = BackupItem(.database, load.database)
+        let known: EstateBackups? = try? await access.hosts.ask(BackupsAPI.estate, within: 30)
+        if let known, !known.mayHaveSaved(item, during: period) { return }
+        access.say("backing up \(load.database), because its last backup may have run during the load")
+        do { try await BackupClient(access.context).save([item.rawValue]) } catch {
+            let cause = Failure.of(error, while: "the backup")
+            throw Failure(
+                .failed,
+                "\(name) is loaded into \(load.database), but its backup has not finished",
+                words: cause.words ?? cause.what,
+                next: "trivet backup run \(item.rawValue)"
+            )
         }
     }
 

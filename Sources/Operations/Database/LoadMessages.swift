@@ -113,11 +113,11 @@ struct LoadMessages {
         case .notUndone:
             return Failure(.failed, "\(failed), and not all that it dropped or altered could be put back", next: saved)
         case .notSwapped: return Failure(.refused, "the loaded tables could not be put in place")
-        case .halfSwapped:
+        case .swapUnknown:
             return Failure(
                 .failed,
-                "the swap of the tables failed, so \(job.database) may have both old and new ones",
-                next: "run the same command again. The replaced tables stay in the database \(job.replacedTables)"
+                "the swap of the tables was not confirmed, so \(job.database) has either all old or all new ones",
+                next: "check `trivet db status`, and run the same command again"
             )
         case .dropped:
             return Failure(

@@ -129,6 +129,14 @@ package struct EstateBackups: Sendable, Equatable, Codable {
         hosts.flatMap { host in host.records.filter { $0.job == .save(item) } }.sorted { $0.began < $1.began }
     }
 
+    /// Whether a backup of the item may have been running between two Unix times. The hosts' clocks may differ a little.
+    package func mayHaveSaved(_ item: BackupItem, during period: ClosedRange<Int>) -> Bool {
+        let start = Date(timeIntervalSince1970: Double(period.lowerBound - 2))
+        let end = Date(timeIntervalSince1970: Double(period.upperBound + 1))
+        if let last = saved(item), last >= start, last < end { return true }
+        return !missing.isEmpty || attempts(at: item).contains { $0.began < end && ($0.ended ?? end) >= start }
+    }
+
     /// When the item's last complete backup began.
     package func saved(_ item: BackupItem) -> Date? {
         [reported(item), catalog(of: item).lastComplete(of: item)?.time].compactMap(\.self).max()

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 
 /// Builds the commands that dump a MariaDB database. System-versioned tables keep their history.
@@ -14,11 +15,19 @@ package enum DatabaseDump {
 
     /// Dumps a database on this host. Broken views are skipped, each with a warning on standard error.
     ///
-    /// - Parameter emptied: the tables whose rows are left out.
+    /// - Parameter emptied: the tables whose rows may be left out. Only the first ones are, if the names are too many
+    ///   for a command line.
     package static func command(_ database: String, socket: String = DatabaseNames.socket, emptied: [String] = [])
         -> Command
     {
-        let options: [String] = emptied.map { "--ignore-table-data=\(database).\($0)" }
+        var options: [String] = []
+        // Linux limits the script to 128 KiB, and quoting makes each option longer.
+        var room = 64 << 10
+        for table in emptied {
+            let option = "--ignore-table-data=\(database).\(table)"
+            room -= Quote.shell(option).utf8.count + 1
+            if room >= 0 { options.append(option) }
+        }
         let words: [String] = arguments(database, socket: socket, options: options)
         return ShellFile(PackageResources.dump_sh).call(function, words, shell: ["bash"])
     }
