@@ -81,4 +81,13 @@ import Testing
             #expect(found == ["1", "0", "1", "1"])
         }
     }
+
+    @Test func `a load is refused while a replacement has moved only a part of the tables`() async throws {
+        try await LoadedForum.with { forum async throws in
+            try await forum.run("CREATE DATABASE aside COMMENT '\(DatabaseNames.swapping)/forum/copy/out'")
+            let failure = try await forum.load("cat dump")
+            #expect(failure?.words?.contains("trivet db replace forum copy") == true)
+            #expect(try await forum.rows() == ["1", "2", "9"])
+        }
+    }
 }

@@ -9,6 +9,29 @@ import Testing
 @Suite(.serialized, .enabled(if: geteuid() == 0, "needs root"), .patientTimeouts) struct `Swapping tables in steps` {
     private struct Interrupted: Error {}
 
+    private static let locked = """
+        SELECT user FROM mysql.global_priv WHERE user = 'forum' AND JSON_VALUE(priv, '$.account_locked') IN ('1', 'true')
+        """
+
+    @Test(arguments: [
+        "CREATE EVENT tidy ON SCHEDULE EVERY 1 DAY DO DELETE FROM post",
+        "CREATE ROLE editor; GRANT INSERT ON forum.* TO editor",
+        "CREATE USER editor; GRANT INSERT ON forum.post TO editor",
+        "CREATE USER editor; GRANT INSERT ON *.* TO editor",
+        "ALTER USER forum ACCOUNT LOCK",
+    ])
+    func `tables do not move in steps if a writer cannot be locked out and let in again`(setup: String) async throws {
+        try await LoadedForum.with { forum async throws in
+            let replacement = DatabaseReplacement(database: "forum", other: "copy", aside: "aside")
+            let server = MariaDBServer(socket: forum.server.socket)
+            let swap = StepwiseSwap(replacement: replacement, query: { try await server.query($0) })
+            try await forum.run("DELETE FROM mysql.global_priv WHERE user = 'root' AND host <> 'localhost'")
+            #expect(try await swap.canLockWriters())
+            try await forum.run(setup)
+            #expect(try await swap.canLockWriters() == false)
+        }
+    }
+
     @Test func `a swap that is interrupted after any statement never mixes tables, and a later run finishes it`()
         async throws
     {
@@ -22,7 +45,7 @@ import Testing
                 let changes = Mutex(0)
                 let swap = StepwiseSwap(replacement: replacement) { (sql: String) async throws -> [String] in
                     let count: Int = changes.withLock { (count: inout Int) -> Int in
-                        if !sql.contains("JSON_ARRAY") { count += 1 }
+                        if sql.contains(" DATABASE ") || sql.contains("RENAME") { count += 1 }
                         return count
                     }
                     guard count <= 1 else { throw Interrupted() }
@@ -35,7 +58,12 @@ import Testing
                 guard hasOldTables == nil else { continue }
                 let obstacles: [String] = try await forum.run(replacement.check.input ?? "")
                 #expect(obstacles == ["an earlier replacement has not finished"])
+                #expect(try await forum.run(replacement.look.input ?? "") == ["0"])
+                #expect(try await forum.run(Self.locked) == ["forum"])
+                let open: [Replacement] = try await StepwiseSwap.allUnfinished { try await server.query($0) }
+                #expect(open == [Replacement(name: "forum", other: "copy", aside: "aside")])
             }
+            #expect(try await forum.run(Self.locked).isEmpty)
             #expect(hasOldTables == true)
             #expect(try await forum.run("SELECT id FROM post; SELECT id FROM aside.visit") == ["7", "9"])
             #expect(try await forum.run("SHOW DATABASES LIKE 'copy'").isEmpty)

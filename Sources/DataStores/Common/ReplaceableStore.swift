@@ -29,6 +29,8 @@ package protocol ReplaceableStore: DataStore {
     func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String?
     /// Tells the operator if the swap may stop services, although ``exchangesAtomically`` is true.
     func outage(of replacement: Replacement, via access: StoreAccess) async -> String?
+    /// Lists the replacements that have moved only a part of an item, which then exists under several names.
+    func unfinishedReplacements(via access: StoreAccess) async throws -> [Replacement]
     /// Returns the reason why the swap would be refused, or nil if none is known. It changes nothing.
     func obstacle(to replacement: Replacement, via access: StoreAccess) async throws -> String?
     /// Validates the replacement of a volume or database before any service is stopped, and returns the swap that is
@@ -55,6 +57,8 @@ package protocol ReplaceableStore: DataStore {
 
 extension ReplaceableStore {
     package func outage(of replacement: Replacement, via access: StoreAccess) async -> String? { nil }
+
+    package func unfinishedReplacements(via access: StoreAccess) async throws -> [Replacement] { [] }
 }
 
 /// A validated swap of a volume or database for its replacement. It can run once the services that use the data have

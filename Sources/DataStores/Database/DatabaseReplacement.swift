@@ -124,10 +124,11 @@ package struct DatabaseReplacement: Sendable, Equatable {
             """
     }
 
-    /// Prints 1 if the replacement has happened. One moved table proves it, because all move in one statement.
+    /// Prints 1 if the replacement has happened. One moved table proves it, unless a ``StepwiseSwap`` is unfinished.
     var look: Command {
         let tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(aside))"
-        return DatabaseCommands.run(Secret("SELECT EXISTS (\(tables));"))
+        let unfinished = "SELECT 1 FROM information_schema.schemata WHERE \(isUnfinishedSwap)"
+        return DatabaseCommands.run(Secret("SELECT EXISTS (\(tables)) AND NOT EXISTS (\(unfinished));"))
     }
 
     /// Lists the tables that the database has now and its replacement lacks.

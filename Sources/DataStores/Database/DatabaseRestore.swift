@@ -57,6 +57,12 @@ struct DatabaseRestore {
 
     /// Fails if the target has tables, and drops it if an unfinished restore has left it behind.
     private func clearTarget() async throws {
+        // An interrupted swap may have taken all tables out of the target, or out of the database that it replaces.
+        let server: MariaDBServer = destination
+        let swaps: [Replacement] = try await StepwiseSwap.allUnfinished { try await server.query($0) }
+        guard !swaps.contains(where: { [$0.name, $0.other, $0.aside].contains(restore.into) }) else {
+            throw JobFailure(BackupCommands.Status.present)
+        }
         let target = "schema_name = \(Quote.sqlString(restore.into))"
         let isLeftover = "schema_comment = \(Quote.sqlString(DatabaseNames.unfinished))"
         let tables = "information_schema.tables JOIN information_schema.schemata ON schema_name = table_schema"

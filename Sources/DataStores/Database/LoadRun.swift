@@ -41,6 +41,16 @@ struct LoadRun: Sendable {
 
     var droppedDatabase: String { "the SQL drops the database \(request.database), and does not create it again" }
 
+    /// Throws during an unfinished ``StepwiseSwap``, whose locks do not stop the accounts of a load. A server that does
+    /// not respond fails the next step.
+    func requireWholeDatabase() async throws {
+        if case .discard = request.action { return }
+        let server: MariaDBServer = live.server
+        let swaps: [Replacement]? = try? await StepwiseSwap.allUnfinished(asking: { try await server.query($0) })
+        guard let swap = swaps?.first(where: { $0.name == request.database }) else { return }
+        throw Fault(.halfReplaced, "`trivet db replace \(swap.name) \(swap.other)` finishes it")
+    }
+
     /// Stores and tries the SQL. Returns false if it has no statement.
     func prepare(_ source: MariaDBLoad.Source) async throws -> Bool {
         try await stage.locked(isNew: true) { () -> Bool in

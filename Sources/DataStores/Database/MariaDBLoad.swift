@@ -69,6 +69,8 @@ package struct MariaDBLoad: HostJob {
             case noRoom
             /// Another load into the same database is under way.
             case busy
+            /// An interrupted replacement has moved a part of the tables. The words name the command that ends it.
+            case halfReplaced
             /// The database could not be copied for the trial.
             case noTrial
             case rejectedInTrial
@@ -147,6 +149,7 @@ package struct MariaDBLoad: HostJob {
         let run = LoadRun(self, in: job)
         var reply = Reply()
         do {
+            try await run.requireWholeDatabase()
             switch action {
             case .prepare(let source):
                 let stopped = Fault(.unprepared, "the job was stopped")

@@ -59,16 +59,22 @@ extension MariaDBStore {
     }
 
     package func outage(of replacement: Replacement, via access: StoreAccess) async -> String? {
-        guard let found = await survey(of: replacement, via: access) else { return nil }
+        guard replacement.isAlone, let found = await survey(of: replacement, via: access) else { return nil }
         // A copy that has yet to be restored probably has as many tables.
         let renames: Int = found.currentTables + (found.otherTables > 0 ? found.otherTables : found.currentTables)
         guard renames > TableRename.mostAtOnce || found.unfinished != nil else { return nil }
-        return "the services that write to \(replacement.name) may stop while about \(renames) tables move"
+        return "the services and users that write to \(replacement.name) may stop while about \(renames) tables move"
+    }
+
+    package func unfinishedReplacements(via access: StoreAccess) async throws -> [Replacement] {
+        guard access.estate.database?.engine == .galera else { return [] }
+        let host: String = try await server(via: access)
+        return try await StepwiseSwap.allUnfinished(asking: StepwiseExchange.query(on: host, via: access))
     }
 
     /// A single server blocks only the tables that it renames, so it needs no steps.
     private func mayTakeSteps(_ replacement: Replacement, in estate: Estate) -> Bool {
-        replacement.isAlone && replacement.table == nil && estate.database?.engine == .galera
+        replacement.table == nil && estate.database?.engine == .galera
     }
 
     private func survey(of replacement: Replacement, via access: StoreAccess) async -> StepwiseSwap.Survey? {
@@ -80,22 +86,23 @@ extension MariaDBStore {
 
     /// Returns the reason why MariaDB would refuse the replacement, such as a trigger, or nil if there is none.
     package func obstacle(to replacement: Replacement, via access: StoreAccess) async throws -> String? {
-        try await access.lines(of: DatabaseReplacement(replacement).check, on: server(via: access)).first
+        let check: Command = DatabaseReplacement(replacement).check
+        guard let reason = try await access.lines(of: check, on: server(via: access)).first else { return nil }
+        guard let unfinished = await survey(of: replacement, via: access)?.unfinished else { return reason }
+        let finishing = "`trivet db replace \(replacement.name) \(unfinished.other)` finishes it"
+        return unfinished.isContinued(by: replacement) ? nil : "\(reason); \(finishing)"
     }
 
     package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
         let server = try await server(via: access)
+        let all = DatabaseSystem.members(of: access.estate, try Self.spec(of: access.estate)).map(\.name)
+        let members: [String] = [server] + all.filter { $0 != server }
         if mayTakeSteps(replacement, in: access.estate),
-            let exchange = try await StepwiseExchange.prepare(replacement, on: server, via: access)
+            let exchange = try await StepwiseExchange.prepare(replacement, on: members, via: access)
         {
             return exchange
         }
-        let members = DatabaseSystem.members(of: access.estate, try Self.spec(of: access.estate)).map(\.name)
-        return TableExchange(
-            replacement: replacement,
-            members: [server] + members.filter { $0 != server },
-            access: access
-        )
+        return TableExchange(replacement: replacement, members: members, access: access)
     }
 }
 

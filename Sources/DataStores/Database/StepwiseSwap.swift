@@ -5,9 +5,9 @@ import Systems
 
 /// Replaces the tables of a database in many short statements, because Galera blocks all commits during each.
 ///
-/// All old tables leave before the first new one arrives. The comment of the database that receives the old tables
-/// records which half is under way, so that a later run can finish it. See docs/internals/backups.md, "Swapping many
-/// tables".
+/// All old tables leave before the first new one arrives, and the accounts that could write meanwhile are locked. The
+/// comment of the database that receives the old tables records which half is under way, so that a later run can finish
+/// it. See docs/internals/backups.md, "Swapping many tables".
 struct StepwiseSwap: Sendable {
     /// The state of the two databases.
     struct Survey: Sendable {
@@ -22,6 +22,11 @@ struct StepwiseSwap: Sendable {
         var aside: String
         /// Whether all old tables have left.
         var isFilling: Bool
+
+        /// The plan of a whole stack must also find the old tables under the name that it has recorded.
+        func isContinued(by replacement: Replacement) -> Bool {
+            replacement.table == nil && other == replacement.other && (replacement.isAlone || aside == replacement.aside)
+        }
     }
 
     /// Runs SQL as root on a member, and returns the rows.
@@ -29,6 +34,13 @@ struct StepwiseSwap: Sendable {
 
     let replacement: DatabaseReplacement
     let query: Query
+    /// Runs SQL on the other members, each of which has its own sessions.
+    var others: [Query] = []
+
+    private var writers: WriterAccounts { WriterAccounts(database: replacement.database) }
+
+    /// Whether locking accounts stops all writes, except for those of the hosts' administrators.
+    func canLockWriters() async throws -> Bool { try await rows(writers.exceptions).isEmpty }
 
     func survey() async throws -> Survey {
         let count = { (name: String) -> String in
@@ -52,17 +64,45 @@ struct StepwiseSwap: Sendable {
         return survey
     }
 
+    /// Returns the unfinished swaps of all databases.
+    static func allUnfinished(asking query: Query) async throws -> [Replacement] {
+        let start = Quote.sqlString("\(DatabaseNames.swapping)/")
+        let lines: [String] = try await query(
+            """
+            SET NAMES utf8mb4;
+            \(LoadTarget.synced)
+            SELECT JSON_ARRAY(schema_name, schema_comment) AS unfinished_swap FROM information_schema.schemata
+            WHERE LOCATE(BINARY \(start), schema_comment) = 1;
+            """
+        )
+        return try lines.compactMap { (line: String) -> Replacement? in
+            let record: [String] = try JSONDecoder().decode([String].self, from: Data(line.utf8))
+            let fields: [String] = (record.last ?? "").splitBytes(at: "/", keepingEmpty: true)
+            guard fields.count == 4 else { return nil }
+            return Replacement(name: fields[1], other: fields[2], aside: record[0])
+        }
+    }
+
     /// Begins the swap or continues it. Returns whether old tables have been set aside.
     func run(report: (String) -> Void) async throws -> Bool {
         let aside = Quote.sqlName(replacement.aside)
         let unfinished: Unfinished? = try await survey().unfinished
         if unfinished == nil { _ = try await send("CREATE DATABASE \(aside) CHARACTER SET utf8mb4 \(mark("out"));") }
+        let accounts: [[String]] = try await rows(writers.listing)
+        try await lock(accounts)
         if unfinished?.isFilling != true {
             try await moveAll(from: replacement.database, to: replacement.aside, report: report)
             _ = try await send("ALTER DATABASE \(aside) \(mark("in"));")
         }
         try await moveAll(from: replacement.other, to: replacement.database, report: report)
-        return try await send("ALTER DATABASE \(aside) COMMENT '';\n\(replacement.tidying)").last == "1"
+        let unlocking: String = WriterAccounts.setting(accounts, isLocked: false)
+        return try await send("\(unlocking)ALTER DATABASE \(aside) COMMENT '';\n\(replacement.tidying)").last == "1"
+    }
+
+    private func lock(_ accounts: [[String]]) async throws {
+        guard !accounts.isEmpty else { return }
+        _ = try await send(WriterAccounts.setting(accounts, isLocked: true))
+        for member in [query] + others { _ = try await send(WriterAccounts.disconnecting(accounts), to: member) }
     }
 
     private func mark(_ direction: String) -> String {
@@ -81,8 +121,10 @@ struct StepwiseSwap: Sendable {
         }
     }
 
-    private func send(_ statements: String) async throws -> [String] {
-        try await query("SET NAMES utf8mb4;\n\(LoadTarget.synced)\n\(statements)")
+    private func send(_ statements: String) async throws -> [String] { try await send(statements, to: query) }
+
+    private func send(_ statements: String, to member: Query) async throws -> [String] {
+        try await member("SET NAMES utf8mb4;\n\(LoadTarget.synced)\n\(statements)")
     }
 
     private func rows(_ queries: String) async throws -> [[String]] {

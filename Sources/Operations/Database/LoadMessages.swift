@@ -16,7 +16,8 @@ struct LoadMessages {
     func isUntouched(after error: any Error) -> Bool {
         if case .prepare = job.action { return true }
         guard let reason = (error as? MariaDBLoad.Fault)?.reason else { return false }
-        return reason == .unprepared || reason == .busy || reason == .noRoom || reason == .notSwapped
+        let harmless: [MariaDBLoad.Fault.Reason] = [.unprepared, .busy, .noRoom, .notSwapped, .halfReplaced]
+        return harmless.contains(reason)
     }
 
     func failure(for error: any Error, isInterrupted: Bool) -> Failure {
@@ -112,6 +113,7 @@ struct LoadMessages {
             return Failure(.refused, "\(failed); \(state)", next: saved)
         case .notUndone:
             return Failure(.failed, "\(failed), and not all that it dropped or altered could be put back", next: saved)
+        case .halfReplaced: return Failure(.refused, "an earlier replacement of \(job.database) has not finished")
         case .notSwapped: return Failure(.refused, "the loaded tables could not be put in place")
         case .swapUnknown:
             return Failure(

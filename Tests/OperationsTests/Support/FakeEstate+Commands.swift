@@ -25,6 +25,7 @@ extension FakeEstate {
         "\nimpatient_restic snapshots --json --no-lock --tag ",
         "find . -type f -newerct",
         "AND (create_time >= ",
+        " AS unfinished_swap ",
         "AND table_name NOT IN (SELECT table_name",
 
         // Plans and applies

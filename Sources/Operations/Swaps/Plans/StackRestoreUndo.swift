@@ -40,6 +40,14 @@ package struct StackRestoreUndo: Workflow {
     /// Returns the restore to undo, with the items that are still to be put back.
     private func chooseRestore(in survey: StackSurvey, last: LastRestore?) throws -> LastRestore {
         if let unfinished = survey.unfinished, let stamp = unfinished.stamp {
+            let kept: [BackupItem] = unfinished.items.map { StackNames.replaced.item(for: $0, stamp) }
+            guard !kept.contains(where: { survey.halfKept.contains($0) }) else {
+                throw Failure(
+                    .refused,
+                    "the restore of \(survey.data.stack) has moved only a part of a database's tables",
+                    next: "finish it with `\(unfinished.command)`, and then run `\(survey.undoCommand)`"
+                )
+            }
             return LastRestore(stamp: stamp, replaced: unfinished.items.flatMap { survey.keptForms(of: $0, stamp) })
         }
         let stack = survey.data.stack

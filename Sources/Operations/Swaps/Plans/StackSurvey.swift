@@ -15,6 +15,8 @@ struct StackSurvey: Sendable {
     let backups: [Restic.Snapshot]
     /// The volumes and databases that exist, and the dumps that have a backup.
     let existing: [BackupItem]
+    /// The names for replaced data that an interrupted swap has only begun to fill. They do not count as existing.
+    let halfKept: [BackupItem]
 
     /// - Parameter isForTime: whether the operator has named a time, for which snapshots may be enough.
     init(of data: StackData, in context: OperationContext, via access: StoreAccess, isForTime: Bool = false)
@@ -32,10 +34,17 @@ struct StackSurvey: Sendable {
         let whole = data.includingImageVolumes(of: stack, services: services, saved: saved)
         self.data = whole
         var stored: [BackupItem] = []
+        var begun: [BackupItem] = []
         for store in AllStores.replaceable where whole.items.contains(where: { $0.kind == store.kind }) {
             stored += try await store.existingItems(via: access)
+            for swap in try await store.unfinishedReplacements(via: access) {
+                let sources: [BackupItem] = [BackupItem(store.kind, swap.name), BackupItem(store.kind, swap.other)]
+                stored = stored.filter { !sources.contains($0) } + sources
+                begun.append(BackupItem(store.kind, swap.aside))
+            }
         }
-        existing = stored.sorted() + dumps.unique
+        halfKept = begun
+        existing = stored.filter { !begun.contains($0) }.sorted() + dumps.unique
     }
 
     var report: EstateBackups { sources.report }
