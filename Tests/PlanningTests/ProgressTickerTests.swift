@@ -6,7 +6,8 @@ import Testing
         let shown = AsyncStream<String>.makeStream()
         let continuation: AsyncStream<String>.Continuation = shown.continuation
         let show: Reporter = { text in _ = continuation.yield(text) }
-        let repeats: Int = try await ProgressTicker.run("starting", every: .milliseconds(1), show: show) { ticker in
+        let repeats: Int = try await ProgressTicker.run("starting", every: .milliseconds(1), show: show, erase: {}) {
+            ticker in
             ticker.set("3 MiB")
             var count = 0
             for await text in shown.stream where text.hasPrefix("3 MiB (") {

@@ -1,5 +1,6 @@
 import Estate
 import Glibc
+import Planning
 import Synchronization
 import Systems
 
@@ -87,14 +88,10 @@ final class LoadReport: Sendable {
     /// Keeps the line current while `body` runs, even if no bytes move, and erases it afterwards.
     func whileShown<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         defer { line.finish() }
-        return try await withThrowingTaskGroup(of: Void.self, returning: Value.self) { group in
-            group.addTask {
-                while true {
-                    try await Task.sleep(for: .milliseconds(250))
-                    self.line.show(self.text)
-                }
-            }
-            defer { group.cancelAll() }
+        let show: Reporter = { text in self.line.show(text) }
+        return try await ProgressTicker.run(text, every: .milliseconds(250), show: show, erase: {}) {
+            (ticker: ProgressTicker) async throws -> Value in
+            ticker.follow { self.text }
             return try await body()
         }
     }

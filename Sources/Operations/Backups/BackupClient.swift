@@ -14,7 +14,7 @@ package struct BackupClient: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func report() async throws -> EstateBackups {
-        let report: EstateBackups = try await showingProgress("asking the hosts about their backups") { _ in
+        let report: EstateBackups = try await dialogue.withProgressLine("asking the hosts about their backups") { _ in
             try await agents.get(BackupsAPI.estate)
         }
         guard report.settings != nil else { throw try missing() }
@@ -97,13 +97,13 @@ package struct BackupClient: Workflow {
     ) async throws -> Value {
         let interrupts = dialogue.catchInterrupts(isWatching: true)
         let chosen = try hosts().filter { names.contains($0.name) }
-        return try await showingProgress("waiting for the hosts") { (line: TimedLine) -> Value in
+        return try await dialogue.withProgressLine("waiting for the hosts") { (ticker: ProgressTicker) -> Value in
             try await connections.withAll(chosen) { sessions in
                 let follower = BackupFollower(sessions.reconnecting, time: time, stopping: { interrupts.stopping }) {
-                    line.show($0)
+                    ticker.set($0)
                 }
                 return try await body(follower) { text in
-                    line.finish()
+                    ticker.pause()
                     say(text)
                 }
             }
@@ -137,7 +137,7 @@ package struct BackupClient: Workflow {
 
     private func listSnapshots() async throws -> [Restic.Snapshot] {
         do {
-            let listing: CommandResult = try await showingProgress("listing the backups") { _ in
+            let listing: CommandResult = try await dialogue.withProgressLine("listing the backups") { _ in
                 try await run(BackupCommands.listSnapshots())
             }
             return try Restic.Snapshot.list(listing.output)

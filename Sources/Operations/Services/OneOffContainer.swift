@@ -151,11 +151,11 @@ package struct OneOffContainer: Workflow {
     private func awaitStart(of name: String, _ managers: Managers, _ interrupts: any Interruption) async throws
         -> Place?
     {
-        try await showingProgress("waiting for a host") { (line: TimedLine) -> Place? in
+        try await dialogue.withProgressLine("waiting for a host") { (ticker: ProgressTicker) -> Place? in
             try await pollStart(of: name, managers, interrupts) { (news: String) in
-                line.finish()
+                ticker.pause()
                 say(news)
-                line.show("waiting for the container")
+                ticker.set("waiting for the container")
             }
         }
     }
@@ -217,7 +217,7 @@ package struct OneOffContainer: Workflow {
     private func remove(_ managers: Managers, ending: OneOffRun.Ending? = nil) async {
         let route = JobsAPI.removeOneOff.filling(id).query(OneOffRun.Ending.parameter, ending?.rawValue)
         do {
-            let _: NoContent = try await showingProgress("stopping the container") { _ in
+            let _: NoContent = try await dialogue.withProgressLine("stopping the container") { _ in
                 try await managers.ask(route)
             }
         } catch {
