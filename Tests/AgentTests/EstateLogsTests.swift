@@ -209,6 +209,26 @@ struct LogMergeTests {
         #expect(lines.count == 1500)
     }
 
+    @Test(.testClock) func `a follower names the skipped period even if the container is removed meanwhile`()
+        async throws
+    {
+        let clock = TestClock.current
+        clock.setDate(unixTime: 1_797_915_600)
+        let rows = String(repeating: "2026-12-22T05:00:00.1Z old\n", count: 1500)
+        let text: String = "2026-12-22T04:00:00Z earlier\n" + rows
+        let stub = StubServer { request in
+            let target = request.target
+            if target == "/version" { return .json(#"{"Version":"20","ApiVersion":"1.41","MinAPIVersion":"1.12"}"#) }
+            guard target.containsBytes("/logs") else { return .json(#"{"Id":"a","Config":{"Tty":true}}"#) }
+            guard !target.hasByteSuffix("=200") else { return .stream([]) }
+            clock.advance(seconds: 15)
+            return .stream(Array(text.utf8))
+        }
+        defer { stub.stop() }
+        let lines: [String] = try await Self.follow(stub, isLive: false)
+        #expect(lines.last?.containsBytes("skipped the lines of site_web.1") == true)
+    }
+
     @Test(.testClock) func `a follower skips nothing of a stopped container`() async throws {
         let lines: [String] = try await Self.followLate(isLive: true, state: .exited)
         #expect(lines.count == 1500)

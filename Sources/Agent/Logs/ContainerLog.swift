@@ -24,6 +24,8 @@ struct ContainerLog {
     private let sink: LogMerger.Sink
     private var query: LogQuery
     private var hasTerminal = false
+    /// Whether lines are being skipped, and no later line has arrived yet to mark the end of that gap.
+    private var isSkipping = false
     /// The time of the newest line that has been sent.
     private(set) var last: LogTime?
 
@@ -39,6 +41,15 @@ struct ContainerLog {
     ///
     /// - Returns: a sentence that says why the log could not be read, or nil if it was read or has been removed.
     mutating func send() async -> String? {
+        let problem: String? = await readOrExplain()
+        // The container may have been removed before its log was opened again.
+        if isSkipping, let since = query.range.since {
+            await sink.add(.remark(text: skipRemark(from: since, to: LogTime.now)))
+        }
+        return problem
+    }
+
+    private mutating func readOrExplain() async -> String? {
         do {
             try await read()
             return nil
@@ -74,6 +85,7 @@ struct ContainerLog {
         }
         while ending == .behind {
             if let last { query.range.since = last.next }
+            isSkipping = true
             ending = try await forward(depth: 200, gap: Gap.reported)
         }
     }
@@ -117,6 +129,7 @@ struct ContainerLog {
                 continue
             }
             count += 1
+            isSkipping = false
             if count == 1, let since = range.since, time >= since {
                 if gap == .readsDeeper { return .tooShort }
                 if gap == .reported { await sink.add(.remark(text: skipRemark(from: since, to: time))) }
