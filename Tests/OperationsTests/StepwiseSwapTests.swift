@@ -10,7 +10,8 @@ import Testing
     private struct Interrupted: Error {}
 
     private static let locked = """
-        SELECT user FROM mysql.global_priv WHERE user = 'forum' AND JSON_VALUE(priv, '$.account_locked') IN ('1', 'true')
+        SELECT user FROM mysql.global_priv WHERE user = 'forum'
+        AND JSON_VALUE(priv, '$.account_locked') IN ('1', 'true')
         """
 
     @Test(arguments: [

@@ -33,7 +33,7 @@ extension LoadRun {
         try outcome.get()
     }
 
-    /// Renames the loaded tables into the database, and drops those that they replace. Returns the Unix time of the swap.
+    /// Renames the loaded tables into the database, and drops the replaced ones. Returns the Unix time of the swap.
     func swapIn(_ names: [String]) async throws -> Int {
         meter.begin("swapping the tables")
         let outcome = await Result.of { () -> Void in try await staged.publish(names) }

@@ -173,8 +173,8 @@ struct LoadRun: Sendable {
         let state = try await live.state()
         var plan = LoadStage.Plan(size: outline.size, layout: outline.layout)
         if state.objects.isEmpty, plan.layout != nil || !request.asRoot { return try stage.save(plan) }
-        if let names = plan.layout?.names, try await staged.canReplace(names), try await staged.fitsOneStatement(names) {
-            plan.stagedSince = unixTime
+        if let names = plan.layout?.names, try await staged.canReplace(names) {
+            if try await staged.fitsOneStatement(names) { plan.stagedSince = unixTime }
         }
         try stage.save(plan)
         guard plan.stagedSince == nil else { return try await loadBeside(plan, like: state) }

@@ -25,7 +25,8 @@ struct StepwiseSwap: Sendable {
 
         /// The plan of a whole stack must also find the old tables under the name that it has recorded.
         func isContinued(by replacement: Replacement) -> Bool {
-            replacement.table == nil && other == replacement.other && (replacement.isAlone || aside == replacement.aside)
+            guard replacement.table == nil, other == replacement.other else { return false }
+            return replacement.isAlone || aside == replacement.aside
         }
     }
 

@@ -8,6 +8,7 @@ extension Dialogue {
         let line: any ProgressLine = makeProgressLine()
         defer { line.finish() }
         let show: Reporter = { text in line.show(text) }
-        return try await ProgressTicker.run(first, every: .milliseconds(250), show: show, erase: { line.finish() }, body)
+        let erase: @Sendable () -> Void = { line.finish() }
+        return try await ProgressTicker.run(first, every: .milliseconds(250), show: show, erase: erase, body)
     }
 }

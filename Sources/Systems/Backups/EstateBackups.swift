@@ -129,7 +129,7 @@ package struct EstateBackups: Sendable, Equatable, Codable {
         hosts.flatMap { host in host.records.filter { $0.job == .save(item) } }.sorted { $0.began < $1.began }
     }
 
-    /// Whether a backup of the item may have been running between two Unix times. The hosts' clocks may differ a little.
+    /// Whether a backup of the item may have been running between two Unix times. It allows for clock skew.
     package func mayHaveSaved(_ item: BackupItem, during period: ClosedRange<Int>) -> Bool {
         let start = Date(timeIntervalSince1970: Double(period.lowerBound - 2))
         let end = Date(timeIntervalSince1970: Double(period.upperBound + 1))

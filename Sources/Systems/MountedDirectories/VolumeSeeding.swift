@@ -154,7 +154,8 @@ package struct VolumeSeeding: ClusterStep {
     package func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         if action.isForMountPoints { return try await makeMountPoints(action, work) }
         let first: String = ProgressTicker.copying + "connecting"
-        try await ProgressTicker.run(first, every: ProgressTicker.lineInterval, show: work.report, erase: {}) { ticker in
+        try await ProgressTicker.run(first, every: ProgressTicker.lineInterval, show: work.report, erase: {}) {
+            ticker in
             try await copyFiles(action, work, ticker)
         }
     }
