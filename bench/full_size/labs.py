@@ -1,5 +1,6 @@
 """Creates the lab of each subject, and brings it to a given size from any state."""
 
+import filecmp
 import json
 import os
 import re
@@ -23,6 +24,16 @@ SUBJECTS = ["current", "released", "swarm"]
 HOSTS = ["kestrel", "merlin", "osprey"]
 
 FAILOVER_LABELS = ["trivet.lost", "trivet.vacated", "trivet.routes-first"]
+
+
+def check_program() -> None:
+    if os.geteuid() != 0:
+        raise Failure("the lab needs root")
+    if not os.access(TRIVET, os.X_OK):
+        raise Failure(f"{TRIVET} is missing. Run scripts/build, and set TRIVET_BINARY")
+    quick = PROJECT / ".build/quick/trivet"
+    if quick.exists() and filecmp.cmp(TRIVET, quick, shallow=False):
+        raise Failure(f"{TRIVET} is not optimised. Run scripts/build, and set TRIVET_BINARY")
 
 
 class Lab(ABC):
