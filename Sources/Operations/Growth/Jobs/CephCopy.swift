@@ -191,12 +191,18 @@ package struct CephCopy: HostJob {
         if hasSparseFiles { options.append("--sparse") }
         let messages = Mutex<[String]>([])
         let reported = Mutex(ContinuousClock.now)
+        let finished = Mutex<Int>(0)
         let status = try await Shell.follow(Command("rsync", options + ["\(Self.source)/", "\(Self.target)/"])) {
             line in
             let parts = CopyProgress.parts(of: line)
+            // In the middle of a file, rsync does not say how many it has finished.
+            let files: Int = finished.withLock { count in
+                count = max(count, parts.progress?.files ?? 0)
+                return count
+            }
             if let progress = parts.progress, reported.withLock({ $0.duration(to: .now) }) > .milliseconds(500) {
                 reported.withLock { $0 = .now }
-                job.report(LocalFiles.Size(bytes: progress.bytes, files: progress.files))
+                job.report(LocalFiles.Size(bytes: progress.bytes, files: files))
             }
             guard let text = parts.rest, !text.isEmpty else { return }
             messages.withLock { if $0.count < 11 { $0.append(text) } }
