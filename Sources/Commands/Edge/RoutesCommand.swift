@@ -49,7 +49,8 @@ struct RoutesCommand: AsyncParsableCommand {
         let spec = try workspace.draft()
         let visitor = try await RouteProber.make(for: spec, in: workspace, root: root)
         let client = EstateClient(context)
-        async let edges: [EdgeStatus] = client.get(EdgeAPI.estate.query("check", true))
+        let check = Task { [client] in try await client.get(EdgeAPI.estate.query("check", true)) }
+        defer { check.cancel() }
         var all = try await client.status().routes
         if spec.edgeRules.routes.values.contains(where: { !$0.needsService }) {
             let table = try await client.get(EdgeAPI.table)
@@ -61,7 +62,9 @@ struct RoutesCommand: AsyncParsableCommand {
         }
         let sites = routes.filter { $0.relayedPort == nil }
         let passes = await RouteProber.passes(for: sites.map(\.host), of: spec, from: client)
-        var looks = await visitor.looks(at: sites.map(\.host), of: spec, passes: passes)
+        var looks = try await context.dialogue.withProgressLine("requesting the routes from this machine") { _ in
+            await visitor.looks(at: sites.map(\.host), of: spec, passes: passes)
+        }
         let notices: [MaintenanceNotice] = (try? await client.get(MaintenanceAPI.state))?.notices ?? []
         for site in sites where notices.contains(where: { $0.covers(site.host) }) {
             looks[site.host]?.isInMaintenance = true
@@ -69,7 +72,9 @@ struct RoutesCommand: AsyncParsableCommand {
         }
         let tunnels =
             spec.edge.cloudflare == nil ? [] : try await client.get(TunnelAPI.estate)
-        let known = try await edges
+        let known = try await context.dialogue.withProgressLine("waiting for the hosts' checks") { _ in
+            try await check.value
+        }
         let reports = routes.map { RouteReport($0, of: spec, edges: known, tunnels: tunnels, look: looks[$0.host]) }
         try Listing.print(reports, as: format, text: Self.text(reports))
         if reports.contains(where: { !$0.problems.isEmpty }) { throw SilentExit(status: ExitCode.failed.rawValue) }

@@ -1,8 +1,8 @@
-import Planning
+package import Planning
 
 extension Dialogue {
     /// Runs `body` with a progress line that is redrawn even while `body` reports nothing, and erased at its end.
-    func withProgressLine<Value: Sendable>(_ first: String, _ body: (ProgressTicker) async throws -> Value)
+    package func withProgressLine<Value: Sendable>(_ first: String, _ body: (ProgressTicker) async throws -> Value)
         async throws -> Value
     {
         let line: any ProgressLine = makeProgressLine()
