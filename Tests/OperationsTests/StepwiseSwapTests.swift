@@ -71,6 +71,17 @@ import Testing
         }
     }
 
+    @Test func `an application cannot forge the record of a swap in its own database's comment`() async throws {
+        try await LoadedForum.with { forum async throws in
+            try await forum.run("ALTER DATABASE forum COMMENT 'trivet is swapping tables/shop/forum/out'")
+            let server = MariaDBServer(socket: forum.server.socket)
+            #expect(try await StepwiseSwap.allUnfinished { try await server.query($0) }.isEmpty)
+            let replacement = DatabaseReplacement(database: "shop", other: "forum", aside: "aside")
+            let swap = StepwiseSwap(replacement: replacement, query: { try await server.query($0) })
+            #expect(try await swap.survey().unfinished == nil)
+        }
+    }
+
     @Test func `many tables are divided into statements of a hundred`() {
         let names: [String] = (0..<250).map { "t\($0)" }
         let sizes: [Int] = TableRename.batches(of: names).map(\.count)

@@ -89,6 +89,8 @@ struct LimitedHandlers: Sendable {
         let scope: StackScope = try await currentScope(of: session)
         guard var query = LogsAPI.read({ call.query($0) }), !scope.stacks.isEmpty else { throw Self.refusal }
         query.stacks = scope.stacks
+        // A host runs only two searches at a time, and the operator must get a turn.
+        if query.pattern != nil { query.seconds = min(query.seconds ?? 20, 20) }
         guard let chunks = try? await agent.open(LogsAPI.request(for: query).target) else { throw Self.unavailable }
         return Response(
             status: .ok,

@@ -125,9 +125,9 @@ struct DbDumpCommand: AsyncParsableCommand {
         try await Self.download(dump, in: client.context)
     }
 
-    /// A dump that goes to the terminal shows its own progress.
+    /// A dump that goes to the terminal shows its own progress. After `2>&1`, progress would end up in the SQL.
     private static func download(_ dump: Planning.Command, in context: OperationContext) async throws {
-        if StandardOutput.isTerminal { try ProcessReplacement.become(dump) }
+        if StandardOutput.isTerminal || StandardOutput.takesErrors { try ProcessReplacement.become(dump) }
         let status: Int32 = try await DumpDownload(context).run(dump)
         if status != 0 { throw SilentExit(status: status) }
     }

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Glibc
 import Planning
 
@@ -10,6 +11,12 @@ func print(_ items: Any..., separator: String = " ", terminator: String = "\n") 
 
 enum StandardOutput {
     static let isTerminal = isatty(STDOUT_FILENO) == 1
+
+    /// Whether standard error goes to the same file or pipe.
+    static var takesErrors: Bool {
+        let places = ["1", "2"].map { try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/fd/\($0)") }
+        return places[0] == places[1]
+    }
 
     struct Size {
         var rows: Int

@@ -70,7 +70,10 @@ package struct DatabaseReplacement: Sendable, Equatable {
     /// An SQL condition for the database whose comment records an unfinished ``StepwiseSwap`` of ``database``.
     var isUnfinishedSwap: String {
         let start = Quote.sqlString("\(DatabaseNames.swapping)/\(database)/")
-        return "LOCATE(BINARY \(start), schema_comment) = 1"
+        return """
+            BINARY schema_name IN (SELECT BINARY swap.schema_name FROM information_schema.schemata AS swap
+                WHERE \(DatabaseNames.isSwapRecord) AND LOCATE(BINARY \(start), swap.schema_comment) = 1)
+            """
     }
 
     /// Prints the reason why ``command`` would be refused, or nothing. It changes nothing.

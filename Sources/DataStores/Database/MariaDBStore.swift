@@ -26,9 +26,15 @@ package struct MariaDBStore: ReplaceableStore {
         }
         let start = try? await Shell.run(BackupCommands.changes).lines.first
         let seconds = start.flatMap { text in Double(text.drop { $0 == " " }) }
+        let swaps: [Replacement]? = try? await StepwiseSwap.allUnfinished { statements in
+            try await Shell.check(DatabaseCommands.run(Secret(statements))).lines
+        }
         return StoreInventory(
             items: [BackupItem(.users)] + listing.lines.map { BackupItem(kind, $0) },
-            changesSince: seconds.map(Date.init(timeIntervalSince1970:))
+            changesSince: seconds.map(Date.init(timeIntervalSince1970:)),
+            unsaved: (swaps ?? []).map {
+                "\($0.name) is not backed up until `trivet db replace \($0.name) \($0.other)` has finished".visible
+            }
         )
     }
 

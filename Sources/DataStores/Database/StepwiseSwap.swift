@@ -67,13 +67,12 @@ struct StepwiseSwap: Sendable {
 
     /// Returns the unfinished swaps of all databases.
     static func allUnfinished(asking query: Query) async throws -> [Replacement] {
-        let start = Quote.sqlString("\(DatabaseNames.swapping)/")
         let lines: [String] = try await query(
             """
             SET NAMES utf8mb4;
             \(LoadTarget.synced)
-            SELECT JSON_ARRAY(schema_name, schema_comment) AS unfinished_swap FROM information_schema.schemata
-            WHERE LOCATE(BINARY \(start), schema_comment) = 1;
+            SELECT JSON_ARRAY(schema_name, schema_comment) AS unfinished_swap FROM information_schema.schemata AS swap
+            WHERE \(DatabaseNames.isSwapRecord);
             """
         )
         return try lines.compactMap { (line: String) -> Replacement? in

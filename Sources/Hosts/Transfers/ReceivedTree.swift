@@ -45,6 +45,10 @@ final class ReceivedTree {
         defer { try? workers.finish() }
         try prepare(item, replacing: request.replaces ? target : nil, below: above, path: [])
         try workers.finish()
+        // The caller's lock on the estate has ended with its connection.
+        guard job.report(.prepared(files: total.files)) else {
+            throw Failure(.interrupted, "the copy was interrupted before it changed anything")
+        }
         if request.replaces { try move(item, to: target) }
         return total
     }

@@ -76,7 +76,7 @@ package enum BackupCommands {
             JOIN information_schema.schemata ON schema_name = table_schema
             WHERE schema_comment <> \(Quote.sqlString(DatabaseNames.unfinished)) AND table_schema NOT IN (\(ownDatabases))
             AND NOT EXISTS (SELECT 1 FROM information_schema.schemata AS swap
-                WHERE LOCATE(\(Quote.sqlString(DatabaseNames.swapping)), swap.schema_comment) = 1
+                WHERE \(DatabaseNames.isSwapRecord)
                 AND LOCATE(CONCAT('/', table_schema, '/'), CONCAT('/', swap.schema_name, '/', swap.schema_comment)) > 0)
             """
         ]

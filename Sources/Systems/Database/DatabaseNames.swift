@@ -1,3 +1,5 @@
+import Escaping
+
 /// The paths, ports and account names that MariaDB uses on a host.
 package enum DatabaseNames {
     package static let unit = "mariadb.service"
@@ -46,6 +48,12 @@ package enum DatabaseNames {
     package static let unfinished = "trivet is restoring it"
     /// The start of the comment that records a swap in steps. It continues with `/DATABASE/REPLACEMENT/in` or `out`.
     package static let swapping = "trivet is swapping tables"
+    /// An SQL condition for a row of `information_schema.schemata` under the alias `swap`. An application can write the
+    /// comment of its own database, so only one to which nobody has been granted access counts.
+    package static let isSwapRecord = """
+        LOCATE(BINARY \(Quote.sqlString(swapping + "/")), swap.schema_comment) = 1
+        AND NOT EXISTS (SELECT 1 FROM mysql.db WHERE BINARY swap.schema_name LIKE BINARY db)
+        """
     /// The database comment that marks a copy that was restored under a different name.
     package static let copy = "trivet restored it beside the one that is there"
     /// The subject of the client certificate that a password login requires.
