@@ -34,7 +34,7 @@ package struct StackInspection: Workflow {
         var usage = ProcessorUsage()
         let first: EstateContainers = try await agents.get(SwarmAPI.estateContainers)
         _ = usage.next(first.containers, at: Date())
-        try await time.sleep(.seconds(1))
+        try await time.sleep(.milliseconds(300))
         let second: EstateContainers = try await agents.get(SwarmAPI.estateContainers)
         var sources = StackSources(status: status, containers: second.containers)
         sources.shares = usage.next(second.containers, at: Date())

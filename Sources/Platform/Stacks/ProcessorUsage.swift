@@ -16,7 +16,7 @@ package struct ProcessorUsage: Sendable {
     /// Returns each container's share of a core. Values update every three seconds at most, to keep them from jumping.
     package mutating func next(_ containers: [ContainerStatus], at now: Date) -> [String: Double] {
         let seconds = last.map { now.timeIntervalSince($0.at) } ?? 0
-        guard last == nil || seconds >= (shares.isEmpty ? 0.9 : 3) else { return shares }
+        guard last == nil || seconds >= (shares.isEmpty ? 0.25 : 3) else { return shares }
         let times = containers.reduce(into: [:]) { $0[$1.id] = $1.processorTime }
         if let last {
             shares = times.reduce(into: [:]) { shares, time in
