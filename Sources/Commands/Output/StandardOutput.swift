@@ -14,7 +14,9 @@ enum StandardOutput {
 
     /// Whether standard error goes to the same file or pipe.
     static var takesErrors: Bool {
-        let places = ["1", "2"].map { try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/fd/\($0)") }
+        let places = ["1", "2"].map {
+            try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/fd/\($0)")
+        }
         return places[0] == places[1]
     }
 

@@ -66,7 +66,9 @@ struct DumpLayoutReader: Sendable {
         if part == .dropped, afterName(line, following: "CREATE TABLE ") != nil { return readDefinition(line) }
         guard line.isStart, line.isEnd else { return .unknown }
         if line.equals("") || line.equals("--") || line.starts(with: "-- ") { return part }
-        if offset == 0, line.starts(withAnyOf: ["/*M!999999\\- ", "/*!999999\\- "]), !line.contains(";") { return part }
+        if offset == 0, line.starts(withAnyOf: ["/*M!999999\\- ", "/*!999999\\- "]), !line.contains(";") {
+            return part
+        }
         guard line.bytes.firstIndex(of: UInt8(ascii: ";")) == line.bytes.endIndex - 2 else { return .unknown }
         if line.starts(with: "DROP TABLE IF EXISTS `") { return beginTable(line) }
         let isVersioned: Bool = line.starts(withAnyOf: ["/*!", "/*M!"])
