@@ -69,6 +69,14 @@ final class StoreInventoriesTests: Sendable {
         }
     }
 
+    @Test func `a kind whose first listing fails is reported as unlisted`() async throws {
+        isFailing.withLock { $0 = true }
+        try await withInventories { inventories in
+            let reading = await inventories.read()
+            #expect(reading.unlisted == [.volume, .postgres])
+        }
+    }
+
     @Test func `a failed listing keeps the previous items`() async throws {
         try await withInventories { inventories in
             _ = await inventories.read()

@@ -9,6 +9,16 @@ struct BackupScopeTests {
         BackupItem(.volume, "site_pages"), BackupItem(.postgres, "forum"), BackupItem(.database, "blog"),
     ]
 
+    @Test func `a backup of everything fails if no host could list the databases of an engine that the estate has`() {
+        var (broken, working) = (HostBackups(host: "a"), HostBackups(host: "b", offers: [BackupItem(.users)]))
+        broken.unlisted = ["db"]
+        working.unlisted = ["pg"]
+        let scope = BackupScope(names: [], databases: [BackupItem(.database, "blog")])
+        #expect(scope.omissions(in: EstateBackups(hosts: [broken])).count == 1)
+        #expect(scope.omissions(in: EstateBackups(hosts: [broken, working])).isEmpty)
+        #expect(BackupScope(names: []).omissions(in: EstateBackups(hosts: [broken])).isEmpty)
+    }
+
     @Test func `a backup of a volume does not ask about databases`() {
         #expect(BackupScope(names: ["site_pages"]).refresh(given: known).description == "volume")
         #expect(BackupScope(names: ["volume/new"]).refresh(given: known).description == "volume")

@@ -136,6 +136,7 @@ actor BackupController: Service {
         report.loadsBeside = true
         report.postgresChanges = lists.inventories[.postgres]?.changesSince
         report.refreshing = lists.refreshing.isEmpty ? nil : lists.refreshing.map { $0.rawValue }
+        report.unlisted = lists.unlisted.isEmpty ? nil : lists.unlisted.map { $0.rawValue }
         // A manager that is cut off may still see a swap that has long finished.
         let suspensions: [BackupSuspension] = leads ? await dependencies.suspensions() : []
         report.suspensions = suspensions.isEmpty ? nil : suspensions

@@ -11,6 +11,8 @@ actor StoreInventories: CancellableService {
         var inventories: [BackupItem.Kind: StoreInventory] = [:]
         /// The kinds whose requested listing has not finished.
         var refreshing: [BackupItem.Kind] = []
+        /// The kinds whose listings have all failed.
+        var unlisted: [BackupItem.Kind] = []
     }
 
     private struct Entry {
@@ -69,6 +71,7 @@ actor StoreInventories: CancellableService {
         for kind in kinds {
             reading.inventories[kind] = entries[kind]?.inventory
             if entries[kind]?.requestedAt != nil { reading.refreshing.append(kind) }
+            if entries[kind]?.listedAt != nil, entries[kind]?.inventory == nil { reading.unlisted.append(kind) }
         }
         return reading
     }

@@ -35,7 +35,7 @@ extension BackupClient {
             + (saved.gone + stacks.flatMap(known.unavailableItems)).map { Self.refusal(of: $0, in: known) }
         let torn: [BackupItem] = saved.records.filter { $0.inconsistency != nil }.compactMap { $0.job.item }
         let unsaved: [String] = what.isEmpty ? known.unsaved : Self.unsaved(of: stacks.flatMap(\.items) + items, known)
-        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + unsaved
+        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + unsaved + scope.omissions(in: known)
         let all: [Failure] = failures + gaps.map { Failure(.refused, $0.visible, next: "trivet backup") }
         guard all.isEmpty else { throw Failures(all: all) }
         let read = saved.records.compactMap(\.read).reduce(0, +)

@@ -1,3 +1,4 @@
+import Estate
 import Planning
 import Systems
 
@@ -15,6 +16,19 @@ struct BackupScope: Sendable {
     func items(named name: String, among known: [BackupItem]) -> [BackupItem] {
         let stack: StackData? = stacks[name]
         return BackupItem.named(name, among: known) + known.filter { stack?.contains($0) == true }
+    }
+
+    /// Returns a sentence for each kind of data that a backup of everything leaves out, because no host could list it.
+    func omissions(in known: EstateBackups) -> [String] {
+        guard names.isEmpty else { return [] }
+        // A host that lists MariaDB offers its users, even if all databases are empty.
+        let offered = Set(known.items.map { $0.kind == .users ? .database : $0.kind })
+        return ([.volume] + databases.map(\.kind)).unique.compactMap { (kind: BackupItem.Kind) -> String? in
+            let hosts: [String] = known.hosts.filter { $0.unlisted?.contains(kind.rawValue) == true }.map(\.host)
+            guard !hosts.isEmpty, !offered.contains(kind) else { return nil }
+            let engine: String = kind == .database ? "MariaDB " : kind == .postgres ? "PostgreSQL " : ""
+            return "no \(engine)\(kind.noun) was backed up, because \(hosts.joined(separator: ", ")) cannot list them"
+        }
     }
 
     /// Returns the kinds whose lists must be current for the backup. A name that is unknown may be of any kind.

@@ -60,11 +60,14 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package var suspensions: [BackupSuspension]?
     /// The kinds of items that the host is listing again. Its offers of those kinds come from the previous list.
     package var refreshing: [String]?
+    /// The kinds of items that the host has never been able to list. That is normal for an engine that it does not run.
+    package var unlisted: [String]?
 
     private enum CodingKeys: String, CodingKey {
         case host, offers, burden, records, wishes
         case listing = "shelf"
         case changes, postgresChanges, offeredSince, undumped, unsaved, loadsBeside, suspensions, refreshing
+        case unlisted
     }
 
     package init(
