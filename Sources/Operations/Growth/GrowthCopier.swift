@@ -105,7 +105,9 @@ struct GrowthCopier: Sendable {
                 on: host,
                 stopping: { !isFinal && work.isStopping },
                 ifLost: Self.lost
-            ) { done in
+            ) { counted in
+                // rsync counts the holes of sparse files too, which the total leaves out.
+                let done = LocalFiles.Size(bytes: min(counted.bytes, total?.bytes ?? .max), files: counted.files)
                 line.show("\(name): copied \(done.text)" + (total.map { ", of \($0.text)" } ?? " that have changed"))
             }
             if let complaints = reply.complaints { return complaints }
