@@ -65,6 +65,19 @@ import Testing
         )
     }
 
+    @Test func `an apply does not unlock the users of a database whose tables are half swapped`() throws {
+        let record = #"["aside", "trivet is swapping tables/forum_1/copy/in"]"#
+        let locked = Self.output.replacing("/CN=router\t0", with: "/CN=router\t1")
+        let before = try #require(DatabaseObservation.contents(CommandResult(status: 0, output: locked)))
+        let during = try #require(
+            DatabaseObservation.contents(CommandResult(status: 0, output: "\(record)\n\(locked)"))
+        )
+        #expect(before.actions(for: Self.goal).contains { $0.change.details == ["it is locked"] })
+        #expect(before.refusals(for: Self.goal).isEmpty)
+        #expect(during.actions(for: Self.goal).isEmpty)
+        #expect(during.refusals(for: Self.goal).map(\.next) == ["trivet db replace forum_1 copy"])
+    }
+
     @Test func `undeclared databases and accounts are listed`() throws {
         let contents = try #require(DatabaseObservation.contents(CommandResult(status: 0, output: Self.output)))
         let extra = contents.extra(beside: Self.goal)

@@ -98,12 +98,16 @@ struct DatabasePart: AgentPart {
         let isSingle = config()?.engine == .mariadb
         let note =
             isSingle ? await controller.state().flatMap(DatabaseStatus.note(onSingleServer:)) : keylessTables.warning
-        let problems = SetAsideData().problems(on: api.host)
+        let aside: [String] = SetAsideData().problems(on: api.host)
+        let swaps: [UnfinishedSwap]? = keylessTables.isWriter() ? try? await SwapProbe().unfinished() : []
+        let unknown = "a database's replacement may not have finished, and MariaDB on \(api.host) does not respond"
+        let problems: [String] = aside + (swaps?.map(\.problem) ?? [unknown])
         guard note != nil || !problems.isEmpty else { return nil }
+        let finishing: String? = swaps?.first.map { "\($0.command)    finishes the replacement, if it was interrupted" }
         return SystemHealth(
             problems: problems,
             notes: note.map { [$0] } ?? [],
-            next: problems.isEmpty ? nil : "trivet events"
+            next: finishing ?? (aside.isEmpty ? nil : "trivet events")
         )
     }
 

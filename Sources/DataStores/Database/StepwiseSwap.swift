@@ -67,20 +67,9 @@ struct StepwiseSwap: Sendable {
 
     /// Returns the unfinished swaps of all databases.
     static func allUnfinished(asking query: Query) async throws -> [Replacement] {
-        let lines: [String] = try await query(
-            """
-            SET NAMES utf8mb4;
-            \(LoadTarget.synced)
-            SELECT JSON_ARRAY(schema_name, schema_comment) AS unfinished_swap FROM information_schema.schemata AS swap
-            WHERE \(DatabaseNames.isSwapRecord);
-            """
-        )
-        return try lines.compactMap { (line: String) -> Replacement? in
-            let record: [String] = try JSONDecoder().decode([String].self, from: Data(line.utf8))
-            let fields: [String] = (record.last ?? "").splitBytes(at: "/", keepingEmpty: true)
-            guard fields.count == 4 else { return nil }
-            return Replacement(name: fields[1], other: fields[2], aside: record[0])
-        }
+        let lines: [String] = try await query("SET NAMES utf8mb4;\n\(LoadTarget.synced)\n\(UnfinishedSwap.listing)")
+        let swaps: [UnfinishedSwap] = try lines.compactMap { try UnfinishedSwap(line: $0) }
+        return swaps.map { Replacement(name: $0.name, other: $0.other, aside: $0.aside) }
     }
 
     /// Begins the swap or continues it. Returns whether old tables have been set aside.

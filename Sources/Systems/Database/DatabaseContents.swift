@@ -22,6 +22,7 @@ package struct DatabaseContents: Sendable, Equatable {
 
     package var databases: [String]
     package var accounts: [Account] = []
+    package var swaps: [UnfinishedSwap] = []
 
     package init(databases: [String] = []) { self.databases = databases }
 
@@ -43,7 +44,25 @@ extension DatabaseContents {
     ///   router's certificate, because the router of an unreachable host may not have it yet.
     package func actions(for goal: DatabaseGoal, isWhole: Bool = true) -> [Action] {
         let missing = goal.databases.filter { !databases.contains($0) }
-        return missing.map { .make(database: $0) } + goal.accounts.compactMap { action($0, isWhole: isWhole) }
+        let free: [DatabaseGoal.Account] = goal.accounts.filter { swap(holding: $0) == nil }
+        return missing.map { .make(database: $0) } + free.compactMap { action($0, isWhole: isWhole) }
+    }
+
+    /// Returns an error for each swap that keeps accounts from being corrected.
+    func refusals(for goal: DatabaseGoal) -> [Failure] {
+        swaps.filter { (swap: UnfinishedSwap) in goal.accounts.contains { self.swap(holding: $0) == swap } }.map {
+            Failure(.refused, "\($0.problem), so its users were not changed", next: $0.command)
+        }
+    }
+
+    /// A swap locks the accounts that could write to its database. Correcting an account would unlock it, and its
+    /// application would then create the missing tables or write to half of them.
+    private func swap(holding account: DatabaseGoal.Account) -> UnfinishedSwap? {
+        let isLocked: Bool = accounts.contains { $0.name == account.name && $0.place == account.place && $0.isLocked }
+        let written: UnfinishedSwap? = swaps.first { (swap: UnfinishedSwap) in
+            account.grants.contains { $0.mayWrite && $0.database == swap.name }
+        }
+        return written ?? (isLocked ? swaps.first : nil)
     }
 
     private func action(_ account: DatabaseGoal.Account, isWhole: Bool) -> Action? {

@@ -30,6 +30,7 @@ package struct DatabaseFormation: Sendable {
         let isNew = decision.actions.contains { if case .member(.bootstrap) = $0 { true } else { false } }
         if let contents = seen.contents ?? (isNew || isFresh(seen) ? DatabaseContents() : nil) {
             decision.actions += contents.actions(for: goal, isWhole: seen.isWhole).map { .content($0) }
+            decision.refusals += contents.refusals(for: goal)
         } else if decision.waiting == nil, !seen.members.hosts.isEmpty {
             // Without the list, a missing database would look like nothing to do.
             decision.waiting = "MariaDB to list its databases and accounts"

@@ -5,7 +5,7 @@ package import Planning
 
 /// Queries the state of a host's MariaDB and parses the output.
 package enum DatabaseObservation {
-    package static let contents = DatabaseCommands.call("list_contents", timeout: 30)
+    package static let contents = DatabaseCommands.call("list_contents", UnfinishedSwap.listing, timeout: 30)
     /// Prints the tables that Galera does not replicate, one per line.
     package static let alone = DatabaseCommands.call("list_unreplicated", timeout: 30)
 
@@ -33,6 +33,9 @@ package enum DatabaseObservation {
             case "database" where words.count > 1: contents.databases.append(words[1])
             case "account" where words.count > 6: contents.accounts.append(account(words))
             case "grant" where words.count > 1: add(words[1], to: &contents)
+            case _ where line.hasPrefix("["):
+                guard let swap = try? UnfinishedSwap(line: String(line)) else { return nil }
+                contents.swaps.append(swap)
             default: continue
             }
         }

@@ -254,9 +254,9 @@ list_keyless() {
         ORDER BY table_rows DESC, table_schema, table_name LIMIT 100"
 }
 
-# Prints databases, accounts and their rights.
+# list_contents SWAPS: prints databases, accounts and their rights, and the result of the query SWAPS.
 list_contents() {
-    $client -e "
+    $client -e "$1
         SELECT 'database', schema_name FROM information_schema.schemata;
         SELECT 'account', User, Host, IFNULL(JSON_VALUE(Priv, '$.plugin'), ''),
             IFNULL(JSON_VALUE(Priv, '$.authentication_string'), ''), IFNULL(JSON_VALUE(Priv, '$.x509_subject'), ''),
