@@ -20,6 +20,11 @@ import Testing
         #expect(sql.hasSuffix("PRELUDE;\ncreate table t ();\n\n"))
     }
 
+    @Test func `a byte order mark does not hide the first lines of a dump`() {
+        let dump = "--\r\n\\restrict key\r\nCREATE TABLE t ();\r\n"
+        #expect(filter("\u{feff}" + dump).sql == filter(dump).sql)
+    }
+
     @Test func `the listed extensions come before a table on the line that begins a transaction`() {
         #expect(filter("BEGIN; CREATE TABLE t ();\nCOMMIT;\n").sql.hasPrefix("PRELUDE;\nBEGIN;"))
     }

@@ -50,6 +50,7 @@ package struct PostgresLoadFilter {
     private var output: [UInt8] = []
     private var unfinishedDumps = 0
     private var hasStatement = false
+    private var isAtStart = true
     /// The argument of the latest `\connect`.
     private var connection = ""
     /// The start of the statements with the settings that the old owner has in the database.
@@ -102,6 +103,9 @@ package struct PostgresLoadFilter {
 
     private mutating func read(_ line: DumpLine) {
         var line = line
+        // psql skips a byte order mark only in its first line, and the load puts its own lines before the dump.
+        if isAtStart, line.starts(with: "\u{feff}") { line = DumpLine(bytes: line.bytes.dropFirst(3), isStart: true) }
+        isAtStart = false
         if case .betweenStatements = part {
             if line.starts(withAnyOf: ["-- PostgreSQL database dump", "-- PostgreSQL database cluster dump"]) {
                 unfinishedDumps += line.contains("dump complete") ? -1 : 1
