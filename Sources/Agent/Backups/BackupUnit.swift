@@ -20,7 +20,7 @@ struct SystemdBackupUnit: BackupUnit {
     func start(_ job: BackupJob, running words: [String], log: String) async throws -> CommandResult {
         // Leave half of the CPUs to the applications. A restore gets all of them, because the operator is waiting.
         let processors = ProcessInfo.processInfo.activeProcessorCount / (job.isRestore ? 1 : 2)
-        let options = [
+        var options: [String] = [
             // The default description is the whole script, which would go into the journal.
             "--quiet", "--collect", "--unit=\(name)", "--description=Trivet backup job", "--nice=19",
             // The nice value has no effect across control groups, so the CPU weight is lowered too.
@@ -30,6 +30,7 @@ struct SystemdBackupUnit: BackupUnit {
             "--setenv=RESTIC_PROGRESS_FPS=1", "--property=IOSchedulingClass=idle", "--property=MemoryMax=1G",
             "--property=StandardOutput=truncate:\(log)", "--property=StandardError=inherit",
         ]
+        if job.expectsNoLock { options.append("--setenv=\(ResticAccess.lockWait)=0s") }
         // Escape dollar signs, because systemd would otherwise expand the scripts' variables.
         let escaped = words.map(Escape.dollars)
         return try await Shell.run(Command("systemd-run", options + ["--"] + escaped))

@@ -47,24 +47,34 @@ private struct BackupWork: Sendable {
     private var repository: ResticRepository { context.repository }
 
     func perform() async throws {
-        switch context.request.job {
-        case .tidy: try await Pruning(repository: repository).run(context.settings)
-        case .check(let part): try await repository.check(part: part)
-        case .save(let item):
-            try await repository.awaitLocks(.exclusive)
-            try await save(item)
-        case .prove(let item, let rows):
+        guard context.request.job.expectsNoLock else {
             try await awaitRepository()
-            try await test(item, rows: rows)
-        case .restore(let request):
-            if request.snapshot.cephSnapshot == nil { try await awaitRepository() }
-            try await restore(request)
+            return try await attempt()
+        }
+        let request: BackupJobRequest = context.request
+        try await repository.repeatingAfterLocks { (log: JobLog) in
+            try await BackupWork(context: JobContext(request: request, log: log)).attempt()
         }
     }
 
-    /// A repository that cannot be reached has its own status, because that says nothing about the backup.
+    private func attempt() async throws {
+        switch context.request.job {
+        case .tidy: try await Pruning(repository: repository).run(context.settings)
+        case .check(let part): try await repository.check(part: part)
+        case .save(let item): try await save(item)
+        case .prove(let item, let rows): try await test(item, rows: rows)
+        case .restore(let request): try await restore(request)
+        }
+    }
+
+    /// A repository that a test or restore cannot reach has its own status, because that says nothing about the backup.
     private func awaitRepository() async throws {
-        try await JobFailure.reporting(BackupCommands.Status.away) { try await repository.awaitLocks(.exclusive) }
+        switch context.request.job {
+        case .tidy, .check: break
+        case .save: try await repository.awaitLocks(.exclusive)
+        case .prove, .restore:
+            try await JobFailure.reporting(BackupCommands.Status.away) { try await repository.awaitLocks(.exclusive) }
+        }
     }
 
     private func save(_ item: BackupItem) async throws {

@@ -44,10 +44,13 @@ struct SnapshotMaking {
     func mark(_ tag: String, _ reason: String) async throws {
         let arguments = ["backup", "--quiet", "--host", context.settings.estate, "--tag", tag]
         let command = context.repository.command(arguments + ["--stdin", "--stdin-filename", tag])
-        let status = try await Shell.write(to: command, onOutput: { _ in }, onError: context.log.say) {
-            try await $0.write("\(reason)\n")
+        // If the whole job began again after a lock, the snapshot would stay without its mark.
+        try await context.repository.repeatingAfterLocks { (log: JobLog) in
+            let status = try await Shell.write(to: command, onOutput: { _ in }, onError: log.say) {
+                try await $0.write("\(reason)\n")
+            }
+            try JobFailure.check(status)
         }
-        try JobFailure.check(status)
     }
 }
 

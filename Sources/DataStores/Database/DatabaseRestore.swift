@@ -15,21 +15,15 @@ struct DatabaseRestore {
     private var destination: MariaDBServer { otherServer ?? live }
     private var origin: String { restore.item.name }
     private var live: MariaDBServer { MariaDBServer(socket: context.places.databaseSocket, isLive: true) }
-    private var backup: DatabaseBackup {
-        DatabaseBackup(
-            origin: origin,
-            backup: .id(restore.snapshot.id),
-            file: restore.snapshot.folder,
-            repository: context.repository
-        )
-    }
 
     func run() async throws {
         try await clearTarget()
-        let size = try await backup.size()
+        let file = try await SavedFile(restore.snapshot.folder, of: .id(restore.snapshot.id), in: context)
+        let backup = DatabaseBackup(origin: origin, file: file)
+        let size: Int = file.size
         let isDirect = restore.until == nil && restore.table == nil
         try context.requireRoom(size * (isDirect ? 2 : 6), in: context.places.databaseFiles)
-        guard !isDirect else { return try await restoreDirectly() }
+        guard !isDirect else { return try await restoreDirectly(backup) }
 
         let replay = try await BinaryLogReplay(restore, from: live, in: context)
         try await TemporaryMariaDB.with(room: size * 4 + (replay?.size ?? 0), in: context) { temporary in
@@ -37,7 +31,12 @@ struct DatabaseRestore {
             try await temporary.serve(options: replay?.serverOptions ?? []) { server in
                 try await server.query("CREATE DATABASE \(Quote.sqlName(origin)) CHARACTER SET utf8mb4")
                 try await createDefiners(on: server)
-                let skippedViews = try await backup.load(into: origin, on: server, settingPosition: true)
+                let skippedViews = try await backup.load(
+                    into: origin,
+                    on: server,
+                    settingPosition: true,
+                    log: context.log
+                )
                 if replay != nil { context.log.progress("replaying the changes since the backup") }
                 try await replay?.run(on: server, of: temporary, skippedViews: skippedViews)
                 try await copy(from: server, size: size)
@@ -45,9 +44,9 @@ struct DatabaseRestore {
         }
     }
 
-    private func restoreDirectly() async throws {
+    private func restoreDirectly(_ backup: DatabaseBackup) async throws {
         try await createTarget {
-            for view in try await backup.load(into: restore.into, on: destination) {
+            for view in try await backup.load(into: restore.into, on: destination, log: context.log) {
                 context.log.warn(
                     "the view \(view.visible) was not restored, because it did not work when the backup was made"
                 )

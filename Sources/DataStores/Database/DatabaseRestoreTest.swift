@@ -18,13 +18,9 @@ struct DatabaseRestoreTest {
 
     /// - Parameter previous: the row count of the previous test.
     func run(rows previous: Int?) async throws {
-        let backup = DatabaseBackup(
-            origin: item.name,
-            backup: .latest(item),
-            file: "\(item.name).sql",
-            repository: context.repository
-        )
-        try await TemporaryMariaDB.with(room: backup.size() * 2, in: context) { temporary in
+        let file = try await SavedFile("\(item.name).sql", of: .latest(item), in: context)
+        let backup = DatabaseBackup(origin: item.name, file: file)
+        try await TemporaryMariaDB.with(room: file.size * 2, in: context) { temporary in
             try await temporary.serve { server in
                 // The database keeps its name, because a column's default names its sequence with the database.
                 let name = Quote.sqlName(item.name)

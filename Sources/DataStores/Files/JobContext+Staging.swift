@@ -19,9 +19,8 @@ extension JobContext {
         let saved: String = "/\(restore.snapshot.folder)" + (path.map { "/\($0)" } ?? "")
         try await withDirectory(staging) {
             var size = 0
-            if path == nil {
-                size = try await repository.size(of: .id(id))
-            } else {
+            try await JobFailure.reporting(BackupCommands.Status.away) { () -> Void in
+                guard path != nil else { return size = try await repository.size(of: .id(id)) }
                 try await repository.list(.id(id), below: saved) { size += $0.bytes }
             }
             let needed: Int = path == nil ? size : size * 2

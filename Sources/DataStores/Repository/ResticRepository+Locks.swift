@@ -2,6 +2,7 @@ import Engines
 import Escaping
 import Hosts
 import Planning
+import Synchronization
 import Systems
 import Timeouts
 
@@ -27,6 +28,25 @@ extension ResticRepository {
         }
     }
 
+    /// Runs `work`, and runs it again after each exclusive lock that has made it fail.
+    ///
+    /// - Parameter work: must write restic's errors to the given log.
+    func repeatingAfterLocks(_ work: (JobLog) async throws -> Void) async throws {
+        for _ in 0..<3 {
+            let refusal = LockRefusal()
+            var watched: JobLog = log
+            watched.say = { [say = log.say] (text: String) in
+                refusal.look(at: text)
+                say(text)
+            }
+            do { return try await work(watched) } catch {
+                guard refusal.isSeen, !Task.isCancelled else { throw error }
+            }
+            try await awaitLocks(.exclusive)
+        }
+        try await work(log)
+    }
+
     /// Removes stale locks, and describes one that remains.
     private func blockingLock(_ kind: LockKind) async throws -> String? {
         guard try await !lockIDs().isEmpty else { return nil }
@@ -48,5 +68,16 @@ extension ResticRepository {
     private func lock(_ id: String) async -> Restic.Lock? {
         let result = try? await Shell.run(command(["cat", "lock", "--no-lock", id]))
         return result.flatMap { try? Restic.decode(Restic.Lock.self, from: $0.output) }
+    }
+}
+
+/// Notes whether restic has said that it could not lock the repository. Before version 0.17, its exit status does not.
+private final class LockRefusal: Sendable {
+    private let seen = Mutex(false)
+
+    var isSeen: Bool { seen.withLock { $0 } }
+
+    func look(at text: String) {
+        if text.containsBytes("repository is already locked") { seen.withLock { $0 = true } }
     }
 }

@@ -49,7 +49,12 @@ package struct VolumeStore: ReplaceableStore {
         let options: [String] = ["--host", settings.estate, "--tag", "\(item)"]
         let restic = context.repository.backup(of: place, options + tree.resticExclusions(at: place))
         let words: [String] = [item.volume, place, restic.executable] + restic.arguments
-        let command = VolumeScripts(config: config).keeping("save_snapshot", words, within: 0)
+        var command = VolumeScripts(config: config).keeping("save_snapshot", words, within: 0)
+        // A failed attempt would use up the snapshot that shows the volume at the same moment as its stack's other data.
+        if (try? FileSystem.names(in: "\(path)/.snap"))?.contains(where: { $0.hasPrefix("trivet-frozen-") }) == true {
+            try await context.repository.awaitLocks(.exclusive)
+            command.environment[ResticAccess.lockWait] = "10m"
+        }
         try await SnapshotMaking(context: context).run(command)
     }
 

@@ -25,6 +25,14 @@ package enum BackupJob: Sendable, Equatable, Codable {
     }
 
     package var isRestore: Bool { if case .restore = self { true } else { false } }
+
+    /// Whether the job begins without looking for repository locks, and begins again if restic meets one. Looking
+    /// takes as long as a small backup.
+    package var expectsNoLock: Bool {
+        if case .prove = self { return false }
+        let kinds: [BackupItem.Kind] = [.volume, .database, .postgres]
+        return item.map { kinds.contains($0.kind) } ?? false
+    }
 }
 
 extension BackupJob: CustomStringConvertible {

@@ -4,6 +4,9 @@ import Planning
 
 /// Describes restic's access to a repository: a directory of credential files, and a wrapper script that uses them.
 package struct ResticAccess: Sendable {
+    /// The variable that tells the wrapper script how long restic may wait for a lock by itself.
+    package static let lockWait = "TRIVET_LOCK_WAIT"
+
     package var directory: String
     package var target: BackupTarget
     /// Whether the SSH login is restricted to an append-only rclone server. SFTP has no append-only permission.
@@ -44,7 +47,7 @@ package struct ResticAccess: Sendable {
             # Each snapshot of CephFS is a device of its own, which says nothing about its files.
             export RESTIC_FEATURES=device-id-for-hardlinks
             # Who removes old backups is alone with them; from 0.16 on others can wait for that.
-            restic --retry-lock 10m version > /dev/null 2>&1 && set -- --retry-lock 10m "$@"
+            restic --retry-lock 10m version > /dev/null 2>&1 && set -- --retry-lock "${\(Self.lockWait):-10m}" "$@"
 
             """
         let options = secureShell.map { shell in
