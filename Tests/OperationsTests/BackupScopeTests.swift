@@ -1,3 +1,5 @@
+import EngineTypes
+import FoundationEssentials
 import Planning
 import Systems
 import Testing
@@ -17,6 +19,21 @@ struct BackupScopeTests {
         #expect(scope.omissions(in: EstateBackups(hosts: [broken])).count == 1)
         #expect(scope.omissions(in: EstateBackups(hosts: [broken, working])).isEmpty)
         #expect(BackupScope(names: []).omissions(in: EstateBackups(hosts: [broken])).isEmpty)
+    }
+
+    @Test func `a backup of everything fails if a silent host may run a stack's database server`() {
+        let (server, web) = (BackupItem(.dump, "wiki_db"), BackupItem(.dump, "wiki_web"))
+        let saved = Restic.Snapshot(id: "1", time: Date(), paths: [], tags: [server.rawValue])
+        var idle = HostBackups(host: "a")
+        idle.listing = HostBackups.RepositoryListing(at: Date(), snapshots: [saved])
+        let running = HostBackups(host: "c", offers: [server])
+        let scope = BackupScope(names: [], dumps: [server, web])
+        let gap = "dump/wiki_db was not backed up; its server may run on b, which does not respond"
+        #expect(scope.omissions(in: EstateBackups(hosts: [idle], missing: ["b": "off"])) == [gap])
+        #expect(scope.omissions(in: EstateBackups(hosts: [idle, running], missing: ["b": "off"])).isEmpty)
+        #expect(scope.omissions(in: EstateBackups(hosts: [idle])).isEmpty)
+        let unread = BackupScope(names: [], dumps: nil)
+        #expect(unread.omissions(in: EstateBackups(hosts: [running], missing: ["b": "off"])).count == 1)
     }
 
     @Test func `a backup of a volume does not ask about databases`() {

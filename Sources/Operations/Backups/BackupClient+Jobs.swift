@@ -16,7 +16,7 @@ extension BackupClient {
         let scope = try await makeScope(of: what)
         let outcome: SaveOutcome = try await follow(earlier.hosts.map(\.host)) { follower, _ in
             try await follower.request([], refreshing: scope.refresh(given: earlier.items))
-            let known = try await follower.awaitLists { scope.refresh(given: $0.items) }
+            let known = try await follower.awaitLists(fromAll: what.isEmpty) { scope.refresh(given: $0.items) }
             let items = try await chosenItems(in: scope, among: known.items)
             if acceptsSmaller { try await acceptSmallerDumps(of: items, on: known.hosts) }
             return SaveOutcome(known: known, items: items, saved: try await follower.save(items, known: known))
@@ -26,9 +26,7 @@ extension BackupClient {
         if let warning = known.placeWarning { say("warning: \(warning)") }
         for record in saved.records { sayWarnings(of: record) }
         if what.isEmpty {
-            for warning in known.undumpedWarnings + known.silentHosts {
-                say("warning: \(warning)".visible)
-            }
+            for warning in known.undumpedWarnings { say("warning: \(warning)".visible) }
         }
         let failures =
             saved.records.compactMap { Self.failure(of: $0, before: known) }
@@ -54,6 +52,11 @@ extension BackupClient {
         let estate = try workspace.draft()
         var scope = BackupScope(names: names)
         for name in names { if let stack = try? await stack(named: name) { scope.stacks[name] = stack } }
+        if names.isEmpty {
+            let running: [String] = estate.stacks.filter { !$0.isPaused }.map(\.name)
+            let stacks: [Stack]? = try? await workspace.intent().stacks.filter { running.contains($0.name) }
+            scope.dumps = stacks?.flatMap { StackData($0, in: estate).items }.filter { $0.kind == .dump }
+        }
         for database in estate.database?.databases ?? [] {
             scope.databases.append(BackupItem(.database, database.name))
         }

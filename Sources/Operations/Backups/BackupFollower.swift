@@ -9,6 +9,8 @@ package import Systems
 package struct BackupFollower: Sendable {
     /// How long to wait for a host that does not respond.
     private static let timeout = Duration.seconds(120)
+    /// How long a host may be missing from the reports before its items count as gone.
+    private static let reportPatience = Duration.seconds(10)
 
     private let hosts: any HostAccess
     private let time: Stopwatch
@@ -135,12 +137,16 @@ extension BackupFollower {
     }
 
     /// Returns the hosts' report once they have listed the kinds that `needed` finds relevant in it.
-    func awaitLists(of needed: (EstateBackups) -> BackupRefresh) async throws -> EstateBackups {
+    ///
+    /// - Parameter fromAll: whether to wait a while for a host that is missing from the report. It may only be busy.
+    func awaitLists(fromAll: Bool = false, of needed: (EstateBackups) -> BackupRefresh) async throws -> EstateBackups {
         let pace: Stopwatch = time.startingFast()
+        let end: Duration = time.now() + Self.reportPatience
         while true {
             guard !isStopping() else { throw Failure(.interrupted, "interrupted before the backup") }
             let report: EstateBackups = try await hosts.ask(BackupsAPI.estate, within: 30)
-            guard report.isRefreshing(needed(report)) else { return report }
+            let awaitsHost: Bool = fromAll && !report.missing.isEmpty && time.now() < end
+            guard awaitsHost || report.isRefreshing(needed(report)) else { return report }
             progress("the hosts are listing their data")
             try await pace.sleep(.milliseconds(500))
         }
@@ -196,7 +202,7 @@ extension BackupFollower {
             if now.missing.isEmpty { lastFullReport = time.now() }
             let saved: Saved = Self.results(of: wishes, in: now)
             // The items of a busy host are not gone because it has missed one report.
-            let mayReturn: Bool = !now.missing.isEmpty && time.now() - lastFullReport < Duration.seconds(10)
+            let mayReturn: Bool = !now.missing.isEmpty && time.now() - lastFullReport < Self.reportPatience
             let settled: Int = saved.records.count + (mayReturn ? 0 : saved.gone.count)
             guard settled < wishes.count else { return .done(saved) }
             let running: [String] = now.records.filter(\.isRunning).map { Self.text(of: $0, sizes: sizes) }

@@ -10,6 +10,9 @@ struct BackupScope: Sendable {
     var stacks: [String: StackData] = [:]
     /// The databases in the estate file. The hosts do not list those that were empty when they last looked.
     var databases: [BackupItem] = []
+    /// For a backup of everything, the dump that each running service would have if it were a database server. It is
+    /// nil if the stacks' files cannot be read.
+    var dumps: [BackupItem]? = []
 
     /// Returns the items of a name. A stack's name includes its other data even if its database has that name too,
     /// because that does no harm.
@@ -21,6 +24,20 @@ struct BackupScope: Sendable {
     /// Returns a sentence for each kind of data that a backup of everything leaves out, because no host could list it.
     func omissions(in known: EstateBackups) -> [String] {
         guard names.isEmpty else { return [] }
+        return unlistedKinds(in: known) + known.silentHosts + unseenDumps(in: known)
+    }
+
+    /// Only the host that runs a stack's database server offers its dump.
+    private func unseenDumps(in known: EstateBackups) -> [String] {
+        guard !known.missing.isEmpty else { return [] }
+        let hosts: String = known.missing.keys.sorted().joined(separator: " or ")
+        guard let dumps else { return ["\(hosts) does not respond, and may run a stack's database server"] }
+        let offered = Set(known.items)
+        let unseen: [BackupItem] = dumps.filter { !offered.contains($0) && known.saved($0) != nil }
+        return unseen.map { "\($0) was not backed up; its server may run on \(hosts), which does not respond" }
+    }
+
+    private func unlistedKinds(in known: EstateBackups) -> [String] {
         // A host that lists MariaDB offers its users, even if all databases are empty.
         let offered = Set(known.items.map { $0.kind == .users ? .database : $0.kind })
         return ([.volume] + databases.map(\.kind)).unique.compactMap { (kind: BackupItem.Kind) -> String? in
