@@ -21,7 +21,7 @@ final class FakeHosts: HostAccess {
 
     /// - Parameters:
     ///   - refusing: as in `applied`.
-    ///   - answer: what a command prints. Without one Docker runs, outside of a Swarm.
+    ///   - answer: what a command prints, and what Docker says about its Swarm. Without one, Docker is in no Swarm.
     ///   - agent: what the hosts' agents answer.
     init(
         _ reachable: [String],
@@ -42,7 +42,8 @@ final class FakeHosts: HostAccess {
         CommandResult(status: 0, output: answer(command))
     }
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
-        agent(request)
+        let isInfo = request.receiver == .docker && request.path == "/info"
+        return isInfo ? #"{"Swarm":\#(answer(Command("docker", ["info"])))}"# : agent(request)
     }
     func observe(_ resources: [Resource], on host: String) async throws -> [Observation] { [] }
     func apply(

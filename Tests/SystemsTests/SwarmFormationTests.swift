@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Planning
 import Testing
 
@@ -128,23 +129,17 @@ import Testing
         #expect(SwarmSystem.swarm(of: Fixtures.estate(hosts: hosts)).heartbeat == seconds)
     }
 
-    @Test func `the Swarm state is parsed from Docker's output`() {
-        let info = CommandResult(
-            status: 0,
-            output:
-                #"{"NodeID":"n1","LocalNodeState":"active","ControlAvailable":true,"Cluster":{"ID":"c1","Spec":{"Orchestration":{"TaskHistoryRetentionLimit":2},"Dispatcher":{"HeartbeatPeriod":2000000000}}}}"#
+    @Test func `the Swarm state is parsed from Docker's response`() throws {
+        func membership(_ json: String) throws -> HostSwarm? {
+            try JSONDecoder().decode(SwarmObservation.Response.self, from: Data(json.utf8)).membership
+        }
+        let seen = try membership(
+            #"{"Swarm":{"NodeID":"n1","LocalNodeState":"active","ControlAvailable":true,"Cluster":{"ID":"c1","Spec":{"Orchestration":{"TaskHistoryRetentionLimit":2},"Dispatcher":{"HeartbeatPeriod":2000000000}}}}}"#
         )
-        let seen = SwarmObservation.read(info: info, state: nil)
-        #expect(seen.member?.cluster == "c1")
-        #expect(seen.member?.heartbeat == 2)
-        let (yes, no) = (CommandResult(status: 0), CommandResult(status: 1))
-        #expect(SwarmObservation.read(info: no, state: no) == .noEngine(hasState: false))
-        #expect(
-            SwarmObservation.read(
-                info: CommandResult(status: 0, output: #"{"LocalNodeState":""}"#),
-                state: yes
-            ) == .noEngine(hasState: true)
-        )
-        #expect(SwarmObservation.read(info: nil, state: nil) == .noEngine(hasState: true))
+        #expect(seen?.member?.cluster == "c1")
+        #expect(seen?.member?.heartbeat == 2)
+        #expect(try membership(#"{"Swarm":{"LocalNodeState":"inactive"}}"#) == .inactive)
+        #expect(try membership(#"{"Swarm":{"LocalNodeState":""}}"#) == nil)
+        #expect(try membership("{}") == nil)
     }
 }

@@ -1,5 +1,4 @@
 import EngineTypes
-import FoundationEssentials
 package import Planning
 
 /// The Swarm membership of a reachable host, as its Docker daemon reports it.
@@ -60,26 +59,29 @@ extension SwarmNode {
     }
 }
 
-/// The commands that inspect a host's Swarm membership, and the parsers for their output.
+/// Inspects a host's Swarm membership.
 package enum SwarmObservation {
-    package static let info = Command("docker", ["info", "--format", "{{json .Swarm}}"], timeout: 20)
     /// A command that succeeds if the host has Swarm state on disk, whether or not Docker is running.
-    package static let state = Command("test", ["-e", "/var/lib/docker/swarm/docker-state.json"])
+    private static let state = Command("test", ["-e", "/var/lib/docker/swarm/docker-state.json"])
 
-    /// Parses a host's Swarm membership from the results of the inspection commands.
-    ///
-    /// - Parameters:
-    ///   - info: the result of ``info``, or nil if the command could not be run.
-    ///   - state: the result of ``state``. If nil, the host is assumed to have Swarm state.
-    package static func read(info: CommandResult?, state: CommandResult?) -> HostSwarm {
-        let silent = HostSwarm.noEngine(hasState: state?.succeeded ?? true)
-        guard let info, info.succeeded, let swarm = try? JSONDecoder().decode(Info.self, from: Data(info.output.utf8))
-        else {
-            return silent
-        }
+    /// Asks Docker's API, because the `docker` command takes several times as long to start as the request takes.
+    static func membership(of host: String, among hosts: any HostAccess) async -> HostSwarm {
+        let info: Response? = try? await hosts.docker(on: host, within: 20).get("/info", query: [])
+        if let membership = info?.membership { return membership }
+        return .noEngine(hasState: (try? await hosts.run(state, on: host))?.succeeded ?? true)
+    }
+
+    /// The part of Docker's information that describes the Swarm.
+    struct Response: Decodable, Sendable {
+        fileprivate var Swarm: Info?
+
+        /// The membership, or nil if Docker reports none.
+        var membership: HostSwarm? { Swarm.flatMap(SwarmObservation.membership(in:)) }
+    }
+
+    private static func membership(in swarm: Info) -> HostSwarm? {
         switch swarm.LocalNodeState {
-        // The Docker CLI prints an empty state when the daemon is down.
-        case nil, .other(""): return silent
+        case nil, .other(""): return nil
         case .inactive: return .inactive
         case .active: return .member(member(swarm))
         default: return .broken("\(swarm.LocalNodeState?.name ?? "unknown state") \(swarm.Error ?? "")")
@@ -99,7 +101,7 @@ package enum SwarmObservation {
         )
     }
 
-    private struct Info: Decodable {
+    fileprivate struct Info: Decodable {
         struct ClusterInfo: Decodable {
             var ID: String?
             var Spec: ClusterSpec?

@@ -37,13 +37,7 @@ package enum SwarmState {
     package static func read(_ hosts: any HostAccess) async -> [String: HostSwarm] {
         let first = hosts.reachable.first
         async let early = nodes(from: first, of: hosts)
-        var seen = await hosts.each { host in
-            let info = try? await hosts.run(SwarmObservation.info, on: host)
-            let swarm = SwarmObservation.read(info: info, state: nil)
-            guard case .noEngine = swarm else { return swarm }
-            let state = try? await hosts.run(SwarmObservation.state, on: host)
-            return SwarmObservation.read(info: info, state: state)
-        }.byHost
+        var seen = await hosts.each { host in await SwarmObservation.membership(of: host, among: hosts) }.byHost
         var told = await early
         for host in hosts.reachable {
             guard case .member(var member)? = seen[host], member.manager else { continue }
