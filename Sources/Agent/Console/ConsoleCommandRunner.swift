@@ -34,9 +34,10 @@ struct ConsoleCommandRunner: Sendable {
                 timeout: 400
             )
         )
+        let messages: [String] = result.errors.split(separator: "\n").map(String.init)
         return ConsoleOutcome(
             status: result.status,
-            lines: result.lines + result.errors.split(separator: "\n").map(String.init)
+            lines: result.lines + messages.filter { !$0.hasPrefix(ProgressTicker.stillWorking) }
         )
     }
 

@@ -16,7 +16,8 @@ struct Interrupts: Interruption {
         signal(SIGINT) { _ in
             guard Interrupts.count.wrappingAdd(1, ordering: .relaxed).newValue == 1 else { _exit(130) }
             let isWatching = Interrupts.watches.load(ordering: .relaxed)
-            Terminal.say(isWatching ? "" : "\nstopping after the current step; press Ctrl-C again to stop immediately")
+            let advice = "\nstopping after the current step; press Ctrl-C again to stop immediately\n"
+            Terminal.writeDirectly(isWatching ? "\n" : advice)
         }
     }
 

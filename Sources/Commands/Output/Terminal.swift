@@ -2,6 +2,7 @@ import Escaping
 import Glibc
 import Hosts
 import Planning
+import Synchronization
 
 /// Prints messages and prompts on standard error, which keeps standard output free for data.
 enum Terminal {
@@ -11,6 +12,10 @@ enum Terminal {
     /// line endings and mixing in standard error.
     static let isForwarded = isInteractive && StandardOutput.isTerminal
 
+    private static let silence = Mutex(Silence(isTerminal: isTerminal))
+    private static let start = ContinuousClock.now
+    private static var now: Duration { start.duration(to: .now) }
+
     static func say(_ text: String) { write((isTerminal ? sanitized(text) : text) + "\n") }
 
     /// Writes text without escaping it, so a terminal interprets any control sequences.
@@ -18,6 +23,30 @@ enum Terminal {
     /// - Returns: 0, or the `errno` of the failed write.
     @discardableResult
     static func write(_ text: String, to descriptor: Int32 = STDERR_FILENO) -> Int32 {
+        guard descriptor == STDERR_FILENO else { return writeDirectly(text, to: descriptor) }
+        return silence.withLock { writeDirectly($0.end(at: now) + text) }
+    }
+
+    /// Runs `body`, and shows the passing time whenever it prints nothing for almost two seconds.
+    static func whileBusy<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        write("")
+        silence.withLock { $0.depth += 1 }
+        let ticking = Task {
+            while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+                silence.withLock { if let notice = $0.notice(at: now) { writeDirectly(notice) } }
+            }
+        }
+        defer {
+            ticking.cancel()
+            silence.withLock { $0.depth -= 1 }
+            write("")
+        }
+        return try await body()
+    }
+
+    /// Writes without taking a lock, as a signal handler must.
+    @discardableResult
+    static func writeDirectly(_ text: String, to descriptor: Int32 = STDERR_FILENO) -> Int32 {
         var bytes = Array(text.utf8)[...]
         while !bytes.isEmpty {
             let count = unsafe bytes.withUnsafeBytes { unsafe Glibc.write(descriptor, $0.baseAddress, $0.count) }
@@ -62,10 +91,10 @@ enum Terminal {
     /// Reads an answer without showing it. Without a terminal it reads a line of standard input.
     static func askSecret(_ question: String) throws -> String {
         guard isInteractive else { return try InputLimit.line.readInputLine() }
-        guard let typed = unsafe getpass(question) else {
-            throw Failure(.declined, "nothing was done")
+        return try prompting { () throws -> String in
+            guard let typed = unsafe getpass(question) else { throw Failure(.declined, "nothing was done") }
+            return unsafe String(cString: typed)
         }
-        return unsafe String(cString: typed)
     }
 
     /// Prompts until the operator types yes or no. The end of input counts as no.
@@ -91,8 +120,20 @@ enum Terminal {
     static func ask(_ question: String) -> String { reply(to: question) ?? "" }
 
     private static func reply(to question: String) -> String? {
-        write("\(isTerminal ? sanitized(question) : question) ")
-        return readLine()
+        prompting { () -> String? in
+            write("\(isTerminal ? sanitized(question) : question) ")
+            return readLine()
+        }
+    }
+
+    private static func prompting<Value>(_ body: () throws -> Value) rethrows -> Value {
+        silence.withLock { $0.isPrompting = true }
+        write("")
+        defer {
+            write("")
+            silence.withLock { $0.isPrompting = false }
+        }
+        return try body()
     }
 }
 

@@ -17,12 +17,21 @@ struct TerminalDialogue: Dialogue {
     var isInteractive: Bool { Terminal.isInteractive }
 
     func say(_ text: String) { Terminal.say(text) }
-    func output(_ line: String) { print(line) }
     func ask(_ question: String) -> String { Terminal.ask(question) }
     func confirm(_ question: String) -> Bool { Terminal.confirm(question) }
     func text(of plan: Plan, full: Bool) -> String { PlanText.render(plan, full: full) }
     func makeProgressLine() -> any ProgressLine { LiveLine() }
     func catchInterrupts(isWatching: Bool) -> any Interruption { Interrupts(isWatching: isWatching) }
+
+    func output(_ line: String) {
+        // Erase the notice of `whileBusy`, which may be on the same terminal.
+        Terminal.write("")
+        print(line)
+    }
+
+    func whileBusy<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        try await Terminal.whileBusy(body)
+    }
 
     func showProgress(on hosts: [String], _ body: (@escaping ProgressSink) async -> [Failure]) async -> [Failure] {
         let view = ProgressView(hosts: hosts)

@@ -15,6 +15,8 @@ package protocol Dialogue: Sendable {
     func confirm(_ question: String) -> Bool
     func text(of plan: Plan, full: Bool) -> String
     func makeProgressLine() -> any ProgressLine
+    /// Runs `body`, and shows that it is still working whenever it has nothing else to show.
+    func whileBusy<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value
     /// Shows the progress of a plan on these hosts while the body runs.
     func showProgress(on hosts: [String], _ body: (@escaping ProgressSink) async -> [Failure]) async -> [Failure]
     /// From now on, the first Ctrl-C only asks the workflow to stop.

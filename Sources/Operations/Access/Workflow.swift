@@ -68,7 +68,7 @@ extension Workflow {
         let all = try (estate ?? workspace.estate()).hosts
         try await connections.withAll(all) { hosts in
             try await lock(hosts, for: command)
-            let outcome = try await body(hosts)
+            let outcome: String = try await dialogue.whileBusy { try await body(hosts) }
             await record(
                 JournalNote(who: dialogue.operatorName, what: command, subject: subject, detail: outcome),
                 among: all

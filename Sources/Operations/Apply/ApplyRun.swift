@@ -26,7 +26,9 @@ struct ApplyRun: Workflow {
     /// Whether the operator has already read a plan that includes this one.
     var isAnnounced = false
 
-    func perform(what: String) async throws {
+    func perform(what: String) async throws { try await dialogue.whileBusy { try await planAndExecute(what) } }
+
+    private func planAndExecute(_ what: String) async throws {
         if dialogue.assumeYes { try await lock(sessions, for: what) }
         var (survey, standing) = try await makeSurvey()
         if !isStepOfSwap, !isAnnounced { say(dialogue.text(of: survey.plan, full: false)) }

@@ -20,7 +20,9 @@ struct SwapRunner: Workflow {
     /// The lock gets new connections, because the prompt and the preparations may have taken hours.
     func run() async throws {
         let hosts = try workspace.estate().hosts
-        try await advanced(on: hosts, until: .lock).advanced(on: hosts, until: nil).conclude(on: hosts)
+        try await dialogue.whileBusy {
+            try await advanced(on: hosts, until: .lock).advanced(on: hosts, until: nil).conclude(on: hosts)
+        }
     }
 
     private func advanced(on hosts: [Host], until end: SwapMachine.Action?) async throws -> SwapRunner {

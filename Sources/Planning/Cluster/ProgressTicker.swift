@@ -5,6 +5,8 @@ import Synchronization
 package final class ProgressTicker: Sendable {
     /// The start of the progress messages of a plan's step that copies files. A terminal shows only the latest.
     package static let copying = "copying files: "
+    /// The start of the line that a command prints when it has had nothing else to show for a while.
+    package static let stillWorking = "still working ("
     /// The time between two messages that may each become a line of a log.
     package static let lineInterval = Duration.milliseconds(1500)
 

@@ -60,6 +60,7 @@ struct FakeOperator: Dialogue, ProgressLine, Interruption {
     func confirm(_ question: String) -> Bool { agrees() }
     func text(of plan: Plan, full: Bool) -> String { plan.summary }
     func makeProgressLine() -> any ProgressLine { self }
+    func whileBusy<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value { try await body() }
     func showProgress(on hosts: [String], _ body: (@escaping ProgressSink) async -> [Failure]) async -> [Failure] {
         await body { _ in }
     }

@@ -96,7 +96,9 @@ package struct StackRollback: Workflow {
         ) {
             say("  \($0.visible)")
         }
-        let last: ReleaseProgress? = await follower.follow([stack: reply.number ?? 0], asking: manager)[stack]
+        let last: ReleaseProgress? = try await dialogue.whileBusy {
+            await follower.follow([stack: reply.number ?? 0], asking: manager)[stack]
+        }
         guard let last, last.release.result != nil else {
             throw ReleaseProgress.unfinished(last, of: stack, isInterrupted: interrupts.stopping)
         }
