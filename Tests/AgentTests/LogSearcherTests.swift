@@ -18,6 +18,7 @@ import Testing
           echo '2026-12-22T06:00:01.000000000+01:00 timeout 1'
           printf '2026-12-22T05:00:01.500000000Z \033[31mERROR\033[39m \033[1;33m[Database]\033[0m lost\n'
           printf '2026-12-22T05:00:01.600000000Z caf\351 \303\251 closed\n'
+          printf '2026-12-22T05:00:01.700000000Z %016381dnee2026-12-22T05:00:01.700000000Z dle\n' 0
           seq -f '2026-12-22T05:00:02.%09gZ filler' 6000
           echo '2026-12-22T05:00:04.000000000Z timeout 2'
         } | tail -n "$depth"
@@ -60,6 +61,10 @@ import Testing
         #expect(found == texts)
         #expect(result.hasMore == (pattern == "filler"))
         #expect(result.gaps.isEmpty)
+    }
+
+    @Test func `a word is found where Docker has cut a long line`() async throws {
+        #expect(try await search("0needle$").lines.count == 1)
     }
 
     @Test func `an invalid pattern is reported`() async throws {

@@ -1,6 +1,8 @@
-import Engines
+import NIOCore
 import TestSupport
 import Testing
+
+@testable import Engines
 
 @Suite(.patientTimeouts) struct StreamTests {
     @Test func `events are streamed in order, and invalid lines are skipped`() async throws {
@@ -47,6 +49,23 @@ import Testing
         #expect(times == ["1"])
         #expect(sizes.count > 1)
         #expect(total == 2_000_000)
+    }
+
+    @Test(arguments: [false, true])
+    func `the parts of a long line are joined, also where one ends inside a character`(hasTerminal: Bool) {
+        let stamp = Array("2026-01-31T14:02:11.000000001Z ".utf8)
+        let text = "BEGIN" + String(repeating: "€", count: 12_000) + "END"
+        let bytes = Array("\(text)\n".utf8)
+        var frames = Docker.LogFrames(isMultiplexed: !hasTerminal)
+        for start in stride(from: 0, to: bytes.count, by: Docker.LogFrames.partSize) {
+            let payload = stamp + bytes.dropFirst(start).prefix(Docker.LogFrames.partSize)
+            let header: [UInt8] = [1, 0, 0, 0, 0, 0, UInt8(payload.count >> 8), UInt8(payload.count & 255)]
+            frames.feed(ByteBuffer(bytes: (hasTerminal ? [] : header) + payload))
+        }
+        let line = frames.next().map(Docker.LogLine.parse)
+        #expect(line?.text == text)
+        #expect(line?.parts == 3)
+        #expect(frames.next() == nil && frames.rest() == nil)
     }
 
     @Test func `a terminal's log has no frames`() async throws {

@@ -15,6 +15,8 @@ struct ContainerLog {
     /// The reaction if the last lines of a log do not reach back to the start of the range.
     private enum Gap { case accepted, readsDeeper, reported }
 
+    /// Longer tails are not read twice in order to count the parts of their long lines.
+    private static let longestExactTail = 2_000
     private static let floodDepth = 50_000
     private static let depths: [Int?] = [2_000, ContainerLog.floodDepth, nil]
 
@@ -73,6 +75,9 @@ struct ContainerLog {
             query.range.since = since
             query.range.tail = nil
         }
+        if let tail = query.range.tail, (1...Self.longestExactTail).contains(tail), query.following == nil {
+            query.range.tail = try await entries(ofLast: tail)
+        }
         var ending = Ending.complete
         for depth in plannedDepths {
             if depth == nil, ending == .tooShort, try await isFlooding() {
@@ -87,6 +92,21 @@ struct ContainerLog {
             if let last { query.range.since = last.next }
             isSkipping = true
             ending = try await forward(depth: 200, gap: Gap.reported)
+        }
+    }
+
+    /// Returns how many of Docker's entries hold the last lines. It stores a long line as several.
+    private func entries(ofLast tail: Int) async throws -> Int {
+        var depth: Int = tail + 1
+        while true {
+            var parts: [Int] = []
+            for try await line in try await open(depth) {
+                sink.noteProgress()
+                parts.append(line.parts)
+            }
+            // The oldest line may be only the end of one, unless the log begins there.
+            if parts.count > tail || parts.reduce(0, +) < depth { return max(tail, parts.suffix(tail).reduce(0, +)) }
+            depth *= 4
         }
     }
 

@@ -9,11 +9,15 @@ extension Docker {
             var bytes: ByteBuffer
         }
 
-        /// A TTY's unfinished line is passed on when it exceeds this many bytes, so that it cannot fill the memory.
+        /// Docker stores a longer line in parts of this size. Each has the line's timestamp, and the last its newline.
+        static let partSize = 16 << 10
+        /// An unfinished line is passed on when it exceeds this many bytes, so that it cannot fill the memory.
         static let longestLine = 1 << 18
 
         let isMultiplexed: Bool
         private var pending = ByteBuffer()
+        /// The parts so far of an unfinished line, by whether it is on standard error.
+        private var unfinished: [Bool: Frame] = [:]
 
         init(isMultiplexed: Bool) {
             self.isMultiplexed = isMultiplexed
@@ -27,14 +31,28 @@ extension Docker {
 
         /// Returns the next complete frame, or nil if more input is needed.
         mutating func next() -> Frame? {
-            isMultiplexed ? nextFrame() : nextLine()
+            isMultiplexed ? nextJoinedFrame() : nextLine()
         }
 
-        /// Returns the unterminated last line of a TTY stream after the stream has ended.
+        /// Returns an unterminated last line after the stream has ended.
         mutating func rest() -> Frame? {
+            if let frame = unfinished.popFirst()?.value { return frame }
             guard !isMultiplexed, pending.readableBytes > 0 else { return nil }
             defer { pending.clear() }
             return Frame(isError: false, bytes: pending)
+        }
+
+        private mutating func nextJoinedFrame() -> Frame? {
+            while var frame = nextFrame() {
+                let isPart = frame.bytes.readableBytes > Self.partSize && frame.bytes.readableBytesView.last != 0x0a
+                if !unfinished.isEmpty, var start = unfinished.removeValue(forKey: frame.isError) {
+                    start.bytes.writeImmutableBuffer(frame.bytes)
+                    frame = start
+                }
+                guard isPart, frame.bytes.readableBytes <= Self.longestLine else { return frame }
+                unfinished[frame.isError] = frame
+            }
+            return nil
         }
 
         private mutating func nextFrame() -> Frame? {

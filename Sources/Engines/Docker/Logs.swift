@@ -28,6 +28,8 @@ extension Docker {
         /// The timestamp in RFC 3339 format, with nanoseconds.
         package var time: String
         package var text: String
+        /// The number of entries in which Docker stores the line. Its option `tail` counts these.
+        package var parts = 1
 
         /// Parses a line of the form `TIME text`.
         static func parse(_ frame: LogFrames.Frame) -> LogLine {
@@ -42,11 +44,29 @@ extension Docker {
             }
             let space: Int = line.firstIndex(of: 0x20) ?? end
             let textStart: Int = Swift.min(space + 1, end)
-            return LogLine(
-                isError: frame.isError,
-                time: String(decoding: bytes[start..<space], as: UTF8.self),
-                text: String(decoding: bytes[textStart..<end], as: UTF8.self)
-            )
+            let time = String(decoding: bytes[start..<space], as: UTF8.self)
+            guard end - textStart > LogFrames.partSize else {
+                let text = String(decoding: bytes[textStart..<end], as: UTF8.self)
+                return LogLine(isError: frame.isError, time: time, text: text)
+            }
+            let (text, parts) = join(Array(bytes[textStart..<end]), dropping: Array(bytes[start..<textStart]))
+            return LogLine(isError: frame.isError, time: time, text: text, parts: parts)
+        }
+
+        /// Removes the timestamps between the parts before decoding, because a part may end inside a character.
+        private static func join(_ bytes: [UInt8], dropping stamp: [UInt8]) -> (text: String, parts: Int) {
+            var (joined, parts, index): ([UInt8], Int, Int) = ([], 1, 0)
+            joined.reserveCapacity(bytes.count)
+            while index < bytes.count {
+                if bytes[index] == stamp[0], bytes[index...].starts(with: stamp) {
+                    index += stamp.count
+                    parts += 1
+                } else {
+                    joined.append(bytes[index])
+                    index += 1
+                }
+            }
+            return (String(decoding: joined, as: UTF8.self), parts)
         }
     }
 

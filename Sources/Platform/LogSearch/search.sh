@@ -33,8 +33,12 @@ select_period() {
       space = index($0, " "); stamp = substr($0, 1, space - 1)
       if (substr(stamp, 1, 16) != minute) { minute = substr(stamp, 1, 16); start = unix_time(minute, substr(stamp, 30)) }
       time = start + substr(stamp, 18, 12)
-      if (time < since + 0) older++
-      else if (time <= until + 0) print stamp "\n" substr($0, space + 1, length($0) - space - (substr($0, length($0)) == "\r"))
+      if (time < since + 0) { older++; next }
+      if (time > until + 0) next
+      text = substr($0, space + 1, length($0) - space - (substr($0, length($0)) == "\r"))
+      # Each of those entries begins with the time again.
+      if (length(text) > 16384) { repeated = stamp " "; gsub(/[.+]/, "[&]", repeated); gsub(repeated, "", text) }
+      print stamp "\n" text
     }
     END { printf "#%d %d\n%s", count, older, (message == "" ? "" : " " message "\n") > "/dev/stderr" }'
 }
