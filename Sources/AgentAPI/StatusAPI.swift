@@ -7,7 +7,7 @@ package enum StatusAPI {
     package static let metrics = AgentRoute<NoContent, String>(.get, "/metrics")
     package static let host = AgentRoute<NoContent, HostStatus>(.get, "/v1/status")
     /// Returns the status of the whole estate. A polling client passes `followed=true` to allow recently cached
-    /// readings. With `pages=true`, the agent requests the routes' front pages.
+    /// readings. With `pages=true`, the agent requests the routes' front pages. See also ``StatusSubject``.
     package static let estate = AgentRoute<NoContent, EstateStatus>(.get, "/v1/estate")
     /// Responds when something has changed in the Swarm, or after four seconds.
     package static let nextChange = AgentRoute<NoContent, NoContent>(.get, "/v1/estate/stir")

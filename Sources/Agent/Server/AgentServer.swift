@@ -51,9 +51,13 @@ struct AgentServer: Sendable {
     }
 
     private func addStatus(to router: Router<BasicRequestContext>) {
-        router.serve(StatusAPI.host) { _ in await status.host() }
+        router.serve(StatusAPI.host) { call in
+            if let subject = call.statusSubject { return await status.host(only: subject) }
+            return await status.host()
+        }
         router.serve(SwarmAPI.dockerStart) { _ in DockerProcess.running?.noted }
         router.serve(StatusAPI.estate) { call in
+            if let subject = call.statusSubject { return await status.estate(only: subject) }
             let isFollowed = call.query("followed") == "true"
             return await status.estate(isFollowed: isFollowed, withPages: call.query("pages") == "true")
         }
@@ -105,6 +109,12 @@ struct AgentServer: Sendable {
         merged.removeCopies()
         merged.events = Array(merged.events.prefix(request.limit))
         return merged
+    }
+}
+
+extension AgentCall {
+    fileprivate var statusSubject: StatusSubject? {
+        query(Substring(StatusSubject.parameter)).flatMap { StatusSubject(rawValue: $0) }
     }
 }
 

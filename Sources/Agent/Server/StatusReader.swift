@@ -28,7 +28,7 @@ struct StatusReader: Sendable {
     var endings: @Sendable () -> [String] = { AgentTLS.endings() }
     let version: String
     /// The timeout for each status check, in seconds. Peers wait two seconds for the whole response.
-    private static let checkTimeout = 1.4
+    static let checkTimeout = 1.4
 
     /// Returns this host's status. The checks run in parallel, so that a busy host does not appear to be down.
     func host() async -> HostStatus {
@@ -112,25 +112,15 @@ struct StatusReader: Sendable {
     /// - Parameter withPages: whether to request the routes' front pages, as a person who reads the status expects.
     func estate(isFollowed: Bool, withPages: Bool = false) async -> EstateStatus {
         async let own = host()
-        async let others = peers.ask(StatusAPI.host)
+        async let others: [HostStatus] = peerStatuses(StatusAPI.host)
         async let services = Result.of {
             if isFollowed, let services = await tableController.cachedServicesIfIdle() { return services }
             return try await self.services()
         }
         async let storage = storageStatus(upTo: isFollowed ? .seconds(60) : .zero)
         async let routes = routes(withPages: withPages, isFollowed: isFollowed)
-        let hosts =
-            await [own]
-            + others.map { reply in
-                switch reply.answer {
-                case .success(let status): status
-                case .failure(let failure):
-                    .silent(name: reply.peer.name, address: reply.peer.address, problem: failure.description)
-                }
-            }
+        let hosts: [HostStatus] = await [own] + others
         let result = await services
-        let members = hosts.compactMap { host in host.database.map { (host.name, $0) } }
-        let routers = hosts.compactMap { host in host.router.map { (host.name, $0) } }
         let table: RoutingTable? = await tableController.current()
         return EstateStatus(
             estate: settings.estate,
@@ -140,11 +130,27 @@ struct StatusReader: Sendable {
             routes: await routes,
             edgeRoutes: table.map { EdgeRouteStatus.all(in: $0) } ?? [],
             storage: await storage,
-            database: await database.status(
-                Dictionary(members) { first, _ in first },
-                routers: Dictionary(routers) { first, _ in first }
-            ),
+            database: await databaseStatus(of: hosts),
             servicesProblem: result.problem
+        )
+    }
+
+    func peerStatuses(_ route: AgentRoute<NoContent, HostStatus>) async -> [HostStatus] {
+        await peers.ask(route).map { reply in
+            switch reply.answer {
+            case .success(let status): status
+            case .failure(let failure):
+                .silent(name: reply.peer.name, address: reply.peer.address, problem: failure.description)
+            }
+        }
+    }
+
+    func databaseStatus(of hosts: [HostStatus]) async -> DatabaseStatus? {
+        let members = hosts.compactMap { host in host.database.map { (host.name, $0) } }
+        let routers = hosts.compactMap { host in host.router.map { (host.name, $0) } }
+        return await database.status(
+            Dictionary(members) { first, _ in first },
+            routers: Dictionary(routers) { first, _ in first }
         )
     }
 

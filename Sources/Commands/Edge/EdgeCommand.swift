@@ -10,6 +10,7 @@ struct EdgeCommand: AsyncParsableCommand {
 
     struct Rotate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "rotate",
             abstract: "Rotate the Cloudflare Tunnel's secret, and disconnect all old connectors.",
             discussion: """
                 Run this command after a host is lost or stolen, because anyone with the tunnel's secret can receive

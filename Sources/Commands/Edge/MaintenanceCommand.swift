@@ -20,6 +20,7 @@ struct MaintenanceCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the routes that show a maintenance page.",
             discussion: """
                 EXAMPLES
@@ -39,6 +40,7 @@ struct MaintenanceCommand: AsyncParsableCommand {
 
     struct On: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "on",
             abstract: "Switch the maintenance page on, or change its message.",
             discussion: """
                 Visitors get the page with status 503 until you switch it off. The application keeps running, and
@@ -67,6 +69,7 @@ struct MaintenanceCommand: AsyncParsableCommand {
 
     struct Off: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "off",
             abstract: "Switch the maintenance page off.",
             discussion: """
                 EXAMPLES

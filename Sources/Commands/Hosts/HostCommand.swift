@@ -17,6 +17,7 @@ struct HostCommand: AsyncParsableCommand {
 
     struct Shell: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "shell",
             abstract: "Open a root shell on a host, or run one command there.",
             discussion: """
                 Standard input is passed to the program, and Trivet exits with the program's exit code.

@@ -23,6 +23,7 @@ struct TokenCommand: AsyncParsableCommand {
 
     struct Create: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "create",
             abstract: "Create a token for a stack, and print it once.",
             discussion: """
                 The hosts store only the token's hash. An image that a token deploys can read the stack's secrets and data.
@@ -66,6 +67,7 @@ struct TokenCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the tokens, and when each last requested a release.",
             discussion: "EXAMPLES\n  trivet token list",
             aliases: ["ls"]
@@ -83,6 +85,7 @@ struct TokenCommand: AsyncParsableCommand {
 
     struct Revoke: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "revoke",
             abstract: "Revoke a token on all hosts at once.",
             discussion: "EXAMPLES\n  trivet token revoke site"
         )

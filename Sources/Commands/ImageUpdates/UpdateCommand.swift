@@ -26,6 +26,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the newer versions of all images, and why updates are waiting.",
             discussion: """
                 The command asks the registries, and needs no configuration. An image is `outdated` if its registry has a
@@ -70,6 +71,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Apply: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "apply",
             abstract: "Update a stack or service to its newest image now, and wait for the result.",
             discussion: """
                 The command ignores the update window, the waiting period and the estate's health. It asks for
@@ -106,6 +108,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Skip: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "skip",
             abstract: "Skip the pending image permanently. Later images are still used.",
             discussion: "EXAMPLES\n  trivet update skip site_web"
         )
@@ -120,6 +123,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Rollback: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "rollback",
             abstract: "Roll back to the previous image, and skip the newer one.",
             discussion: """
                 With --with-data, Trivet also restores the stack's volumes and databases to their state before the
@@ -147,6 +151,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Hook: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "hook",
             abstract: "Print the webhook URL that a CI job or registry calls to announce a new image.",
             discussion: """
                 A POST request to this URL makes Trivet check the registries immediately. The request body is ignored.

@@ -25,6 +25,7 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the estate's cloud servers and their monthly cost.",
             discussion: "EXAMPLES\n  trivet server list --format json",
             aliases: ["ls"]
@@ -63,6 +64,7 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct Delete: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "delete",
             abstract: "Delete a server that the estate does not need any more, with its volumes.",
             discussion: """
                 You can delete a server after it was replaced, or after its host was removed from the estate file, the
@@ -88,6 +90,7 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct Image: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "image",
             abstract: "Create a snapshot with Docker and the other engines preinstalled, for new servers.",
             discussion: "The snapshot contains no machine ID, keys or estate data.\n\nEXAMPLES\n  trivet server image"
         )

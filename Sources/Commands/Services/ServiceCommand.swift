@@ -23,6 +23,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Restart: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "restart",
             abstract: "Restart a service's tasks one at a time, as a rolling update does.",
             discussion: "EXAMPLES\n  trivet service restart site_web"
         )
@@ -32,6 +33,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "pause",
             abstract: "Stop a service until you resume it.",
             discussion: """
                 The service stays paused through applies, deployments and reboots, and keeps its volumes and settings.
@@ -47,6 +49,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Resume: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "resume",
             abstract: "Let a paused service run again.",
             discussion: """
                 If an unfinished replacement or rollback has stopped the service, the command asks for confirmation. It
@@ -63,6 +66,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Scale: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "scale",
             abstract: "Change a service's number of replicas until the next apply.",
             discussion: """
                 To make the change permanent, set `deploy.replicas` in the Compose file. To stop the service, use
@@ -86,6 +90,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Move: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "move",
             abstract: "Move a service's tasks to another host.",
             discussion: """
                 An update, a rebalance or a host failure can move the tasks again. To pin a service, set

@@ -53,9 +53,8 @@ struct StatusCommand: AsyncParsableCommand {
     }
 
     private func show(_ name: String, in context: OperationContext) async throws {
-        let status: EstateStatus = try await EstateClient(context).status(withPages: true)
-        let summary: StackSummary = try await StackInspection(context).summary(of: name, in: status)
-        try Listing.print(summary, as: format, text: StackText.render(summary, isEstateWell: status.verdict.well))
+        let (summary, isEstateWell) = try await StackInspection(context).summary(of: name)
+        try Listing.print(summary, as: format, text: StackText.render(summary, isEstateWell: isEstateWell))
         if !summary.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }

@@ -14,6 +14,7 @@ struct AuthorityCommand: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Print the root certificate, so that browsers can trust the estate's private names.",
             discussion: """
                 A device that trusts this certificate trusts every certificate that the estate's operators sign. Give it
@@ -39,6 +40,7 @@ struct AuthorityCommand: AsyncParsableCommand {
 
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "renew",
             abstract: "Replace the certificate authority and all certificates while the estate keeps running.",
             discussion: """
                 Run this command if a host was stolen, a key has leaked, or the authority is about to expire. Every host

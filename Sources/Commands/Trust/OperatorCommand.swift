@@ -24,6 +24,7 @@ struct OperatorCommand: AsyncParsableCommand {
 
     struct Key: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "key",
             abstract: "Print the command with which an operator admits your public keys.",
             discussion: """
                 The command creates your key to the secrets if you have none. It needs no estate. The file of the SSH
@@ -53,6 +54,7 @@ struct OperatorCommand: AsyncParsableCommand {
 
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "add",
             abstract: "Give a person access to all hosts and secrets.",
             discussion: """
                 The command adds the SSH key to every host, encrypts the secrets for the age key, and records both in
@@ -91,6 +93,7 @@ struct OperatorCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the keys for which the secrets are encrypted.",
             discussion: "EXAMPLES\n  trivet operator list",
             aliases: ["ls"]
@@ -110,6 +113,7 @@ struct OperatorCommand: AsyncParsableCommand {
 
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "remove",
             abstract: "End a person's access, and list the keys and secrets to rotate.",
             discussion: """
                 The command removes the SSH key from every host, ends its open sessions, and encrypts the secrets without

@@ -25,6 +25,7 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct Set: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "set",
             abstract: "Set a secret from a prompt, a file or standard input.",
             discussion: "The value must be UTF-8 text of at most \(InputLimit.secret.amount)."
         )
@@ -82,6 +83,7 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the names of all secrets, and whether the estate uses them.",
             aliases: ["ls"]
         )
@@ -109,6 +111,7 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "remove",
             abstract: "Remove one secret that the estate does not use.",
             discussion: "Afterwards you can recover the value only from an older secrets.yaml.age in version control.",
             aliases: ["rm"]

@@ -31,7 +31,7 @@ package struct StoreAccess: Sendable {
     package let hosts: any HostAccess
     let operatorName: String
     package let time: Stopwatch
-    let status: @Sendable () async throws -> EstateStatus
+    let status: @Sendable (StatusSubject) async throws -> EstateStatus
     package let services: @Sendable () async throws -> [Docker.Service]
     /// Whether the operator has pressed Ctrl-C.
     package let isStopping: @Sendable () -> Bool
@@ -42,7 +42,7 @@ package struct StoreAccess: Sendable {
         hosts: any HostAccess,
         operatorName: String,
         time: Stopwatch,
-        status: @escaping @Sendable () async throws -> EstateStatus,
+        status: @escaping @Sendable (StatusSubject) async throws -> EstateStatus,
         services: @escaping @Sendable () async throws -> [Docker.Service],
         isStopping: @escaping @Sendable () -> Bool,
         say: @escaping @Sendable (String) -> Void

@@ -35,6 +35,6 @@ extension MariaDBStore {
     }
 
     func server(via access: StoreAccess) async throws -> String {
-        try Self.server(Self.status(in: await access.status()), of: access.estate).name
+        try Self.server(Self.status(in: await access.status(.mariadb)), of: access.estate).name
     }
 }

@@ -37,7 +37,7 @@ extension PostgresStore {
         let cluster = PostgresCluster(try Self.spec(of: access.estate), in: access.estate)
         return PostgresClient(
             cluster,
-            from: try Self.primary(in: Self.status(in: await access.status())),
+            from: try Self.primary(in: Self.status(in: await access.status(.postgres))),
             of: access.hosts
         )
     }

@@ -49,7 +49,7 @@ package struct Sessions: Sendable {
 }
 
 extension Sessions {
-    /// Connects to all hosts in parallel, and runs `body` on the first that connects.
+    /// Connects to all hosts in parallel, and runs `body` on the first that connects. The session has no facts.
     ///
     /// - Parameter fallback: whether to try the next host if `body` fails on a reachable one.
     /// - Throws: the first host's ``Failure`` if none succeeds, or a summary if all are unreachable.
@@ -57,10 +57,9 @@ extension Sessions {
         _ hosts: [Host],
         connector: Connector,
         fallback: Bool,
-        needsFacts: Bool = true,
         body: @escaping @Sendable (HostSession) async throws -> Value
     ) async throws -> Value {
-        let sessions = hosts.map { HostSession(host: $0, connector: connector, needsFacts: needsFacts) }
+        let sessions = hosts.map { HostSession(host: $0, connector: connector, needsFacts: false) }
         let (opened, report) = AsyncStream<(HostSession, Failure?)>.makeStream()
         return try await withThrowingTaskGroup(of: Void.self) { group in
             for session in sessions {
@@ -102,7 +101,7 @@ extension Sessions {
             let isBehind = isSpare && turn.load(ordering: .relaxed) > 0
             if isBehind { try await Task.sleep(for: staggerDelay / 2) }
             let waited: Duration = isBehind ? staggerDelay : .zero
-            return try await withAny([host], connector: connector, fallback: false, needsFacts: false) { session in
+            return try await withAny([host], connector: connector, fallback: false) { session in
                 // Stagger the queries, because each host in turn queries all the others.
                 let place: Int = turn.add(1, ordering: .relaxed).oldValue
                 try await Task.sleep(for: staggerDelay * place - waited)

@@ -9,7 +9,7 @@ package protocol Connections: Sendable {
     func withAll<Value: Sendable>(_ hosts: [Host], _ body: @Sendable (any OpenHosts) async throws -> Value) async throws
         -> Value
 
-    /// Runs `body` with the first reachable host.
+    /// Runs `body` with the first reachable host, whose facts are not read.
     ///
     /// - Parameter fallback: whether to try the next host if `body` fails.
     func withAny<Value: Sendable>(

@@ -37,9 +37,12 @@ package struct EstateClient: Workflow {
     /// Returns the estate's status. If the first response is incomplete, it queries all hosts and uses the most
     /// complete one.
     ///
-    /// - Parameter withPages: whether to request the routes' front pages too.
-    package func status(withPages: Bool = false) async throws -> EstateStatus {
+    /// - Parameters:
+    ///   - withPages: whether to request the routes' front pages too.
+    ///   - subject: the only part of the status that the caller reads.
+    package func status(withPages: Bool = false, only subject: StatusSubject? = nil) async throws -> EstateStatus {
         let route = StatusAPI.estate.query("pages", withPages ? true : nil)
+            .query(StatusSubject.parameter, subject?.rawValue)
         let first = try await get(route)
         guard first.isPartial else { return first }
 
@@ -64,12 +67,12 @@ package struct EstateClient: Workflow {
 
     /// Returns the status for a command that would refuse to work on a bad one. It asks again while a timeout has left
     /// PostgreSQL's state unknown.
-    package func certainStatus() async throws -> EstateStatus {
-        var last = try await status()
+    package func certainStatus(only subject: StatusSubject? = nil) async throws -> EstateStatus {
+        var last = try await status(only: subject)
         for attempt in 0..<8 where last.postgres?.isUnknown == true {
             if attempt == 0 { say("PostgreSQL's state is unknown, because its hosts are busy; asking again") }
             try await time.sleep(.seconds(3))
-            last = try await status()
+            last = try await status(only: subject)
         }
         return last
     }

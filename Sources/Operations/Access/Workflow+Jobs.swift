@@ -8,7 +8,7 @@ import Timeouts
 import Workspace
 
 extension Workflow {
-    /// Runs a job over its own SSH connection, and returns its reply. It has no timeout.
+    /// Runs a job in its own SSH session, and returns its reply. It has no timeout.
     ///
     /// - Parameters:
     ///   - data: returns the next bytes of the job's data stream, or nil after the last. If it throws, the job finds its
@@ -65,10 +65,10 @@ extension Workflow {
         return try output.reply(from: host.name, ifLost: lost)
     }
 
-    func remote(_ job: Command, on host: Host) -> Command {
+    func remote(_ job: Command, on host: Host) async -> Command {
         // `setsid` protects the job from a Ctrl-C on the host itself.
         let script = "exec env \(TimeoutFactor.variable)=\(TimeoutFactor.current) setsid --wait \(job)"
-        return workspace.connector.command(for: host, script: script)
+        return await workspace.connector.sharedCommand(for: host, script: script)
     }
 
     /// Returns the path of this version of Trivet on the host. A session uploads it if another version is installed.

@@ -2,6 +2,7 @@ import DataStores
 package import Estate
 import Hosts
 import Planning
+import Platform
 package import Systems
 import Workspace
 
@@ -23,7 +24,7 @@ package struct DatabaseClient: Workflow {
     var members: [Host] { DatabaseSystem.members(of: estate, spec) }
 
     package func status() async throws -> DatabaseStatus {
-        try MariaDBStore.status(in: await agents.status())
+        try MariaDBStore.status(in: await agents.status(only: .mariadb))
     }
 
     /// Returns a host whose database member is synced.

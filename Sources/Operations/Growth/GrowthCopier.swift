@@ -40,8 +40,8 @@ struct GrowthCopier: Sendable {
         guard ImageReference(image).digest == nil, let first = work.growth.formerHosts.first else { return false }
         work.say("copying the image \(image) to \(host.name)")
         var pipe = VolumeTransfer.between(
-            work.remote(Command("docker", ["save", "--", image]), on: first),
-            work.remote(Command("docker", ["load", "--quiet"]), on: host)
+            await work.remote(Command("docker", ["save", "--", image]), on: first),
+            await work.remote(Command("docker", ["load", "--quiet"]), on: host)
         )
         pipe.timeout = 120
         _ = try await work.programs.run(pipe.whileProgressing)

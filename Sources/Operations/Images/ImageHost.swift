@@ -45,7 +45,8 @@ struct ImageHost: Sendable {
 
     private static func prepare(_ host: Host, _ context: OperationContext, _ isBuilder: Bool) async throws -> ImageHost
     {
-        try await context.connections.withAny([host], fallback: false) { session in
+        try await context.connections.withAll([host]) { (hosts: any OpenHosts) async throws -> ImageHost in
+            let session = OpenHost(host.name, of: hosts)
             let version = try await session.run(
                 Command("sh", ["-c", "docker version --format '{{.Server.Version}} {{.Client.Version}}'"])
             )

@@ -2,6 +2,7 @@ import DataStores
 package import Estate
 import Hosts
 package import Planning
+import Platform
 package import Systems
 import Workspace
 
@@ -52,7 +53,9 @@ package struct PostgresAccess: Workflow {
 
     var cluster: PostgresCluster { PostgresCluster(spec, in: estate) }
 
-    package func status() async throws -> PostgresStatus { try PostgresStore.status(in: await agents.certainStatus()) }
+    package func status() async throws -> PostgresStatus {
+        try PostgresStore.status(in: await agents.certainStatus(only: .postgres))
+    }
 
     package func primary() async throws -> Host { try estate.chosen(PostgresStore.primary(in: await status())) }
 

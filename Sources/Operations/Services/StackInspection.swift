@@ -12,33 +12,53 @@ package struct StackInspection: Workflow {
 
     package init(_ context: OperationContext) { self.context = context }
 
-    package func summary(of stack: String, in status: EstateStatus) async throws -> StackSummary {
-        let client: EstateClient = agents
+    /// Returns the stack's summary, and whether the whole estate is healthy.
+    package func summary(of stack: String) async throws -> (summary: StackSummary, isEstateWell: Bool) {
+        async let reading: Reports = readReports()
+        let status: EstateStatus = try await agents.status(withPages: true)
         let names: [String] = StackSources(status: status, containers: []).names
         guard names.contains(stack) else { throw absence(of: stack, in: status, among: names) }
-        let reports: [ConsoleDetails.Report] =
-            status.database == nil ? [.stacks, .jobs] : [.stacks, .jobs, .databases]
-        async let details: ConsoleDetails? = try? client.get(ConsoleAPI.request(for: ConsoleDetails.Selection(reports)))
-        async let volumes: EstateVolumes? = try? client.get(VolumesAPI.estate)
-        async let backups: EstateBackups? = try? client.get(BackupsAPI.estate)
-        var sources: StackSources = try await measure(status)
-        sources.details = await details ?? ConsoleDetails()
-        sources.volumes = await volumes
-        sources.backups = await backups
+        let reports: Reports = try await reading
+        var sources = StackSources(status: status, containers: reports.containers)
+        sources.shares = reports.shares
+        sources.details = reports.details ?? ConsoleDetails()
+        sources.volumes = reports.volumes
+        sources.backups = reports.backups
         guard let summary = sources.summary(of: stack) else { throw absence(of: stack, in: status, among: names) }
-        return summary
+        return (summary, status.verdict.well)
+    }
+
+    private struct Reports: Sendable {
+        var containers: [ContainerStatus]
+        var shares: [String: Double]
+        var details: ConsoleDetails?
+        var volumes: EstateVolumes?
+        var backups: EstateBackups?
     }
 
     /// Reads the containers twice, because their CPU usage is the difference between two readings.
-    private func measure(_ status: EstateStatus) async throws -> StackSources {
-        var usage = ProcessorUsage()
-        let first: EstateContainers = try await agents.get(SwarmAPI.estateContainers)
-        _ = usage.next(first.containers, at: Date())
-        try await time.sleep(.milliseconds(300))
-        let second: EstateContainers = try await agents.get(SwarmAPI.estateContainers)
-        var sources = StackSources(status: status, containers: second.containers)
-        sources.shares = usage.next(second.containers, at: Date())
-        return sources
+    private func readReports() async throws -> Reports {
+        let estate: Estate = try workspace.draft()
+        let wanted = ConsoleDetails.Selection(
+            estate.database == nil ? [.stacks, .jobs] : [.stacks, .jobs, .databases]
+        )
+        return try await connections.withFastest(estate.hosts) { (host: OpenHost) async throws -> Reports in
+            async let details: ConsoleDetails? = try? host.get(ConsoleAPI.request(for: wanted), within: 10)
+            async let volumes: EstateVolumes? = try? host.get(VolumesAPI.estate, within: 10)
+            async let backups: EstateBackups? = try? host.get(BackupsAPI.estate, within: 10)
+            var usage = ProcessorUsage()
+            let first: EstateContainers = try await host.get(SwarmAPI.estateContainers, within: 10)
+            _ = usage.next(first.containers, at: Date())
+            try await time.sleep(.milliseconds(300))
+            let second: EstateContainers = try await host.get(SwarmAPI.estateContainers, within: 10)
+            return Reports(
+                containers: second.containers,
+                shares: usage.next(second.containers, at: Date()),
+                details: await details,
+                volumes: await volumes,
+                backups: await backups
+            )
+        }
     }
 
     private func absence(of stack: String, in status: EstateStatus, among names: [String]) -> Failure {

@@ -1,6 +1,7 @@
 import DataStores
 import Estate
 import Planning
+import Platform
 import Workspace
 
 /// One part of a ``SwapPlan``. A step does its work and reports what it did to the data. It never locks the estate, and
@@ -79,7 +80,7 @@ extension Workflow {
             hosts: hosts,
             operatorName: dialogue.operatorName,
             time: time,
-            status: { try await agents.certainStatus() },
+            status: { try await agents.certainStatus(only: $0) },
             services: { try await ServiceChanger.find(among: hosts, time: time) { say($0) }.services() },
             isStopping: stopping,
             say: { say($0) }

@@ -176,7 +176,7 @@ package struct PostgresClient: Sendable {
         async let ended: Void = {
             while !isOver.withLock({ $0 }), !Task.isCancelled {
                 _ = try? await query(ending)
-                try? await TaskClock.sleep(for: .milliseconds(200))
+                for _ in 0..<10 where !isOver.withLock({ $0 }) { try? await TaskClock.sleep(for: .milliseconds(20)) }
             }
         }()
         try await query(PostgresStatements.rename(pairs))

@@ -169,13 +169,16 @@ final class FakeEstate: HostAccess {
 
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
         try hear("\(request.method) \(request.path)", on: host) { state in
+            if request.receiver == .docker, request.path == "/info" {
+                return #"{"Swarm":{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}}"#
+            }
             guard request.receiver != .docker else { return swarm(state).answer(request.path) }
             let body = Data((request.body ?? "").utf8)
             func text(_ value: some Encodable) throws -> String {
                 String(decoding: try StatusCoding.encoder().encode(value), as: UTF8.self)
             }
             switch request.path {
-            case "/v1/estate": return try text(status(state))
+            case "/v1/estate", "/v1/estate?only=mariadb", "/v1/estate?only=postgres": return try text(status(state))
             case "/v1/estate/volumes":
                 let volumes = state.volumes.sorted().map { VolumeStatus(name: $0) }
                 let missing = state.lateAgents.popLast().map { [$0: "its agent did not respond"] } ?? [:]
@@ -311,8 +314,6 @@ extension FakeEstate {
         let last = words.last ?? ""
         let output: [String]
         switch words.prefix(2) {
-        case ["info", "--format"]:
-            output = [#"{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}"#]
         case ["node", "update"]:
             let host = String(last.dropFirst(3))
             if words.contains("drain") { state.drained.insert(host) }
