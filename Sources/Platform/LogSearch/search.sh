@@ -28,17 +28,13 @@ select_period() {
     }
     !/^[0-9][0-9][0-9][0-9]-/ { if ($0 != "") message = substr($0, 1, 300); next }
     {
-      # Docker stores a long line as several entries.
-      count += 1 + int(length($0) / 16384)
-      space = index($0, " "); stamp = substr($0, 1, space - 1)
+      count++; space = index($0, " "); stamp = substr($0, 1, space - 1)
+      # Docker stores a long line as several entries, each of which begins with the time.
+      if (length($0) > 16384) { again = stamp " "; gsub(/[.+]/, "[&]", again); count += gsub(again, "") - 1; $0 = stamp " " $0 }
       if (substr(stamp, 1, 16) != minute) { minute = substr(stamp, 1, 16); start = unix_time(minute, substr(stamp, 30)) }
       time = start + substr(stamp, 18, 12)
-      if (time < since + 0) { older++; next }
-      if (time > until + 0) next
-      text = substr($0, space + 1, length($0) - space - (substr($0, length($0)) == "\r"))
-      # Each of those entries begins with the time again.
-      if (length(text) > 16384) { repeated = stamp " "; gsub(/[.+]/, "[&]", repeated); gsub(repeated, "", text) }
-      print stamp "\n" text
+      if (time < since + 0) older++
+      else if (time <= until + 0) print stamp "\n" substr($0, space + 1, length($0) - space - (substr($0, length($0)) == "\r"))
     }
     END { printf "#%d %d\n%s", count, older, (message == "" ? "" : " " message "\n") > "/dev/stderr" }'
 }
