@@ -169,10 +169,7 @@ final class FakeEstate: HostAccess {
 
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
         try hear("\(request.method) \(request.path)", on: host) { state in
-            if request.receiver == .docker, request.path == "/info" {
-                return #"{"Swarm":{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}}"#
-            }
-            guard request.receiver != .docker else { return swarm(state).answer(request.path) }
+            guard request.receiver != .docker else { return dockerResponse(to: request.path, on: host, state) }
             let body = Data((request.body ?? "").utf8)
             func text(_ value: some Encodable) throws -> String {
                 String(decoding: try StatusCoding.encoder().encode(value), as: UTF8.self)
@@ -307,6 +304,11 @@ extension FakeEstate {
                 )
             }
         )
+    }
+
+    private func dockerResponse(to path: String, on host: String, _ state: State) -> String {
+        guard path == "/info" else { return swarm(state).answer(path) }
+        return #"{"Swarm":{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}}"#
     }
 
     private func docker(_ command: Command, _ host: String, _ state: inout State) -> CommandResult {
