@@ -13,10 +13,12 @@ struct LoadInput: Sendable {
     func next(_ report: LoadReport, stopping: () -> Bool) async throws -> [UInt8]? {
         while !stopping(), !Task.isCancelled {
             guard isReady() else { continue }
-            var piece = [UInt8](repeating: 0, count: 256 << 10)
-            let count = unsafe Glibc.read(descriptor, &piece, piece.count)
+            var count = 0
+            let piece = unsafe [UInt8](unsafeUninitializedCapacity: 256 << 10) { buffer, filled in
+                count = unsafe Glibc.read(descriptor, buffer.baseAddress, buffer.count)
+                filled = max(0, count)
+            }
             if count > 0 {
-                piece.removeLast(piece.count - count)
                 report.add(count)
                 return piece
             }
