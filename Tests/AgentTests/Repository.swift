@@ -28,7 +28,7 @@ struct Repository {
         )
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try Data("secret".utf8).write(to: URL(filePath: access.password))
-        try Data(access.script().reveal().utf8).write(to: URL(filePath: program))
+        try Data(access.script(on: "kestrel").reveal().utf8).write(to: URL(filePath: program))
         try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: program)
     }
 

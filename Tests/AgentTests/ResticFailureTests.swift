@@ -43,7 +43,7 @@ final class ResticFailureTests: Sendable {
             """
         let result = try await repository.run(Command("bash", ["-c", script, repository.directory]))
         let holder = try #require(result.lines.first)
-        #expect(result.output.contains("of process \(holder) on "))
+        #expect(result.output.contains("of process \(holder) on kestrel,"))
         #expect(result.lines.last == "status 0")
     }
 

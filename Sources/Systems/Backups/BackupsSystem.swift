@@ -42,7 +42,7 @@ package enum BackupsSystem: System {
                 SealedText(secret: "the repository's password", design.certificates.backup),
                 mode: "0600"
             ),
-            File(program, access.script(login: login(spec, design)), mode: "0700"),
+            File(program, access.script(login: login(spec, design), on: host.name), mode: "0700"),
         ]
         if spec.target.server != nil {
             files += [

@@ -37,8 +37,11 @@ package struct ResticAccess: Sendable {
 
     /// Returns the wrapper script that runs restic on the repository.
     ///
-    /// - Parameter login: the user and password for a REST server, or the key ID and secret key for S3.
-    package func script(login: Login? = nil) -> SealedText {
+    /// - Parameters:
+    ///   - login: the user and password for a REST server, or the key ID and secret key for S3.
+    ///   - host: the name for restic's locks. Providers give several servers the same hostname, and restic on one of
+    ///     them would remove the live locks of the others, because it finds no such process.
+    package func script(login: Login? = nil, on host: String? = nil) -> SealedText {
         let environment = """
             #!/bin/sh
             # restic with the estate's repository. Try: \(directory)/restic snapshots
@@ -55,7 +58,8 @@ package struct ResticAccess: Sendable {
                 ? "-o rclone.program=\(Quote.shell("\(shell) rclone")) "
                 : "-o sftp.command=\(Quote.shell("\(shell) -s sftp")) "
         }
-        let call = "\nexec restic \(options ?? "")\"$@\"\n"
+        let naming: String? = host.map { #"unshare --uts sh -c 'hostname "$0" && exec "$@"' \#(Quote.shell($0)) "# }
+        let call = "\nexec \(naming ?? "")restic \(options ?? "")\"$@\"\n"
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
     }
 
