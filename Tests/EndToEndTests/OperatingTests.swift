@@ -28,10 +28,13 @@ extension EndToEnd.Operating {
         let id = try #require(feeder?.id)
         let container = try await lab.trivet("logs", String(id.prefix(12)), "--tail", "1").expect(0)
         #expect(container.lines.count == 1)
-        try await lab.trivet("logs", "nothing_here").expect(2).says(
-            "there is no stack, service, host or container nothing_here",
-            "site_web"
-        )
+        // The name is checked while the agents' log streams end, which must never disturb their other requests.
+        for _ in 0..<20 {
+            try await lab.trivet("logs", "nothing_here").expect(2).says(
+                "there is no stack, service, host or container nothing_here",
+                "site_web"
+            )
+        }
     }
 
     @Test func `following a log shows new lines from all replicas`() async throws {

@@ -38,7 +38,9 @@ struct LogsPart: AgentPart {
             let body = call.request.body
             return Response(
                 status: .ok,
-                headers: [.contentType: LogRecords.contentType],
+                // Watching for the client's departure makes the server close the connection after the response. A peer
+                // would otherwise send its next request there, and report this host as unreachable.
+                headers: [.contentType: LogRecords.contentType, .connection: "close"],
                 body: ResponseBody { writer in
                     try await send(merger, of: body, to: &writer)
                     try await writer.finish(nil)
