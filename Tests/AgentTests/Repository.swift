@@ -28,7 +28,9 @@ struct Repository {
         )
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try Data("secret".utf8).write(to: URL(filePath: access.password))
-        try Data(access.script(on: "kestrel").reveal().utf8).write(to: URL(filePath: program))
+        var onHost = access
+        onHost.trivet = "\(Project.root)/.build/debug/trivet"
+        try Data(onHost.script(on: "kestrel").reveal().utf8).write(to: URL(filePath: program))
         try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: program)
     }
 

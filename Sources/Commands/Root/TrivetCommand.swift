@@ -91,6 +91,7 @@ package struct TrivetCommand: AsyncParsableCommand {
         CrashReport.enable()
         BrokenPipes.watch()
         do {
+            try HostnameLauncher.launchIfRequested()
             let command = try read(CommandLineArguments.ordered(Array(CommandLine.arguments.dropFirst())))
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()

@@ -6,15 +6,19 @@ package enum ProcessReplacement {
     /// Executes the command in place of this process. Throws if `execvp` fails.
     package static func become(_ command: Command) throws -> Never {
         let command = writesFile ? reportingWriteErrors(command) : command
-        // Reset signal handling, because the new program would inherit blocked and ignored signals.
-        for name in [SIGINT, SIGTERM, SIGPIPE, SIGHUP, SIGQUIT] { signal(name, SIG_DFL) }
-        var none = sigset_t()
-        unsafe sigemptyset(&none)
-        unsafe pthread_sigmask(SIG_SETMASK, &none, nil)
+        resetSignals()
         let words = [command.executable] + command.arguments
         var arguments = unsafe words.map { unsafe strdup($0) } + [nil]
         unsafe execvp(command.executable, &arguments)
         throw HostFile.systemFailure("running \(command.executable)")
+    }
+
+    /// A new program would inherit blocked and ignored signals.
+    static func resetSignals() {
+        for name in [SIGINT, SIGTERM, SIGPIPE, SIGHUP, SIGQUIT] { signal(name, SIG_DFL) }
+        var none = sigset_t()
+        unsafe sigemptyset(&none)
+        unsafe pthread_sigmask(SIG_SETMASK, &none, nil)
     }
 
     /// Pipes a command's output through `cat` to detect write errors. `ssh` exits with 0 even if the disk is full.

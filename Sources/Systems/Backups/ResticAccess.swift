@@ -11,6 +11,7 @@ package struct ResticAccess: Sendable {
     package var target: BackupTarget
     /// Whether the SSH login is restricted to an append-only rclone server. SFTP has no append-only permission.
     package var appendOnly: Bool
+    package var trivet: String = HostPaths.binary
 
     package init(directory: String, target: BackupTarget, appendOnly: Bool = false) {
         self.directory = directory
@@ -58,7 +59,7 @@ package struct ResticAccess: Sendable {
                 ? "-o rclone.program=\(Quote.shell("\(shell) rclone")) "
                 : "-o sftp.command=\(Quote.shell("\(shell) -s sftp")) "
         }
-        let naming: String? = host.map { #"unshare --uts sh -c 'hostname "$0" && exec "$@"' \#(Quote.shell($0)) "# }
+        let naming: String? = host.map { "unshare --uts \(Quote.shell(trivet)) as-host \(Quote.shell($0)) " }
         let call = "\nexec \(naming ?? "")restic \(options ?? "")\"$@\"\n"
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
     }
