@@ -10,8 +10,8 @@ struct BackupScope: Sendable {
     var stacks: [String: StackData] = [:]
     /// The databases in the estate file. The hosts do not list those that were empty when they last looked.
     var databases: [BackupItem] = []
-    /// For a backup of everything, the dump that each running service would have if it were a database server. It is
-    /// nil if the stacks' files cannot be read.
+    /// One possible dump for each service, because only its host knows whether it is a database server. The list is
+    /// empty if the operator has named the data, and nil if the stacks' files cannot be read.
     var dumps: [BackupItem]? = []
 
     /// Returns the items of a name. A stack's name includes its other data even if its database has that name too,

@@ -2,6 +2,6 @@
 package enum StatusSubject: String, Sendable {
     case mariadb, postgres
 
-    /// The query parameter of a status request. An older agent ignores it, and reports everything.
+    /// The query parameter of a status request.
     package static let parameter = "only"
 }
