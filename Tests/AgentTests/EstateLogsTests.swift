@@ -266,6 +266,16 @@ struct LogMergeTests {
         #expect(later.map { $0.container.id } == ["b"])
     }
 
+    @Test func `a resumed stream opens each container after the lines that its reader has`() async {
+        let id = String(repeating: "a", count: 64)
+        let old = ContainerStatus(host: "h", stack: "", service: "", id: id, name: "a", image: "", state: .running)
+        var new = old
+        new.id = "b"
+        let followed = FollowedContainers(delivered: [LogQuery.key(ofContainer: id): Self.five])
+        let turns = await followed.begin(among: [old, new])
+        #expect(turns.map(\.last) == [Self.five, nil])
+    }
+
     @Test func `a deployment asks its agent for a task's last lines`() async {
         let target: String = LogsAPI.lastLines.filling("t1").query("tail", 2).target
         let stub = StubServer { request in .json(request.target == target ? #"["a","b"]"# : "[]") }

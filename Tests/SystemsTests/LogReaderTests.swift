@@ -80,7 +80,24 @@ struct LogReaderTests {
         try await reader.follow(untilExitOn: ["kestrel", "merlin"], later, heard.add)
         #expect(heard.texts.sorted() == ["back", "lines from merlin are missing: it does not respond", "live", "seen"])
         let asked: [String] = paths.withLock { $0 }
-        #expect(asked.contains("/v1/estate/logs?names=web&host=kestrel&since=\(Self.ten).000000000&follow=untilExit"))
+        let request = "/v1/estate/logs?names=web&host=kestrel&since=\(Self.ten).000000000&follow=untilExit"
+        #expect(asked.contains("\(request)&delivered=site_web.1-\(Self.ten + 1)000000000"))
+    }
+
+    @Test func `a container that is a minute behind the others resumes at its own newest line`() async throws {
+        let reader = LogReader(LogQuery(names: ["web"]))
+        let lines: [LogMessage] = [Self.line("22:00:01", "slow", source: "a"), Self.line("22:01:01", "b", source: "b")]
+        try await reader.past(Self.fetch([Self.start("kestrel")] + lines)) { _ in }
+        let asked = Mutex<LogQuery?>(nil)
+        let fetch: LogReader.Fetch = { path, _ in
+            let items: [URLQueryItem] = URLComponents(string: path)?.queryItems ?? []
+            asked.withLock { $0 = LogsAPI.read { name in items.first { $0.name == name }?.value } }
+        }
+        try await reader.follow(untilExitOn: ["kestrel"], fetch) { _ in }
+        let start = LogTime(nanoseconds: Self.ten * 1_000_000_000)
+        let query: LogQuery = try #require(asked.withLock { $0 })
+        #expect(query.range.since == start)
+        #expect(query.delivered == ["a": start.moved(by: 1), "b": start.moved(by: 61)])
     }
 
     @Test func `a search keeps the newest matches of all hosts, and names a missing host`() async throws {

@@ -21,7 +21,11 @@ actor FollowedContainers {
     /// A host can have hundreds of stopped containers, and each open log holds a connection to Docker.
     private static let stoppedPerRound = 16
 
+    private let delivered: [String: LogTime]
     private var known: [String: Progress] = [:]
+
+    /// - Parameter delivered: what the reader has from an earlier stream, as in ``LogQuery/delivered``.
+    init(delivered: [String: LogTime] = [:]) { self.delivered = delivered }
 
     var isIdle: Bool { !known.values.contains { $0.isBeingRead } }
 
@@ -33,7 +37,7 @@ actor FollowedContainers {
         var turns: [Turn] = []
         var stopped = 0
         for container in containers where container.state != .created {
-            var progress = known[container.id] ?? Progress()
+            var progress = known[container.id] ?? Progress(last: delivered[LogQuery.key(ofContainer: container.id)])
             let states: [Docker.ContainerState] = [.running, .paused, .restarting]
             let isUp = states.contains(container.state)
             guard !progress.isBeingRead, isUp || (!progress.isComplete && stopped < Self.stoppedPerRound) else {

@@ -85,7 +85,7 @@ struct HostLogs: Sendable {
     }
 
     private func follow(_ query: LogQuery, _ sink: LogMerger.Sink) async throws {
-        let followed = FollowedContainers()
+        let followed = FollowedContainers(delivered: query.delivered)
         let first = try await begin(query, sink)
         try await withThrowingDiscardingTaskGroup { group in
             var selected: [ContainerStatus] = first

@@ -32,8 +32,8 @@ struct LogHistory: Sendable {
         }
     }
 
-    /// The number of seconds by which one container's lines may lag behind the others of its host.
-    private static let overlap = 10
+    /// Keeps a request short. Further containers are read from the start again, and their repeated lines are dropped.
+    private static let mostResumed = 200
 
     /// The number of lines to keep of each service until ``endPast()``. If it is nil, lines are passed on at once.
     private var tail: Int?
@@ -71,10 +71,15 @@ struct LogHistory: Sendable {
         return entries
     }
 
-    /// The time from which to request a host's lines in order to get all that have not been shown.
-    func resumption(of name: String) -> LogTime? {
-        guard let host = hosts[name] else { return nil }
-        return max(host.start, host.last.values.max()?.moved(by: -Self.overlap) ?? host.start)
+    /// Limits a query to the lines of a host that have not been shown. Each container resumes at its own newest line,
+    /// because one may be minutes behind the others.
+    func resuming(_ query: LogQuery, on name: String) -> LogQuery {
+        guard let host = hosts[name] else { return query }
+        var rest = query
+        rest.range.since = max(host.start, query.range.since ?? host.start)
+        let newest = host.last.filter { $0.value >= host.start }.sorted { $0.value > $1.value }
+        for (id, time) in newest.prefix(Self.mostResumed) { rest.delivered[LogQuery.key(ofContainer: id)] = time }
+        return rest
     }
 
     private mutating func note(_ message: LogMessage) -> LogEntry? {

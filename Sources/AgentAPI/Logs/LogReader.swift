@@ -51,9 +51,8 @@ package final class LogReader: Sendable {
         next.following = following
         next.range.tail = nil
         while true {
-            let resumption: LogTime? = history.withLock { $0.resumption(of: host) }
-            next.range.since = [resumption, query.range.since].compactMap { $0 }.max()
-            try await read(next, fetch, show)
+            let rest: LogQuery = history.withLock { $0.resuming(next, on: host) }
+            try await read(rest, fetch, show)
             let isMissing: Bool = history.withLock { $0.isMissing(host) }
             if following == .untilExit, !isMissing { return }
             try await Stopwatch().sleep(.seconds(1))

@@ -17,6 +17,8 @@ package enum LogsAPI {
         route = route.query("since", query.range.since?.seconds).query("until", query.range.until?.seconds)
         route = route.query("tail", query.range.tail).query("follow", query.following?.rawValue)
         route = route.query("pattern", query.pattern).query("seconds", query.seconds)
+        let places: [String] = query.delivered.map { "\($0.key)-\($0.value.nanoseconds)" }.sorted()
+        if !places.isEmpty { route = route.query("delivered", places.joined(separator: ",")) }
         if query.ignoresCase { route = route.query("ignoreCase", true) }
         return query.isLive ? route.query("live", true) : route
     }
@@ -30,6 +32,11 @@ package enum LogsAPI {
         query.range.until = item("until").flatMap { LogTime(asked: $0, now: Date()) }
         query.range.tail = item("tail").flatMap { Int($0) }
         query.following = item("follow").flatMap { LogQuery.Following(rawValue: $0) }
+        for place in (item("delivered") ?? "").split(separator: ",") {
+            guard let dash = place.lastIndex(of: "-"), let time = Int(place[dash...].dropFirst()), time < Int.max
+            else { return nil }
+            query.delivered[String(place[..<dash])] = LogTime(nanoseconds: time)
+        }
         query.isLive = item("live") == "true"
         query.pattern = item("pattern")
         query.ignoresCase = item("ignoreCase") == "true"

@@ -17,6 +17,8 @@ package struct LogQuery: Sendable, Equatable {
     package var host: String?
     package var range: LogRange
     package var following: Following?
+    /// The time of the newest line that a follower already has, by the ``LogQuery/key(ofContainer:)`` of its container.
+    package var delivered: [String: LogTime] = [:]
     /// Whether a person is watching. A follower that falls behind then skips lines sooner.
     package var isLive = false
     /// The regular expression of a search.
@@ -47,6 +49,8 @@ package struct LogQuery: Sendable, Equatable {
         search.seconds = seconds
         return search
     }
+
+    package static func key(ofContainer id: String) -> String { String(id.prefix(12)) }
 
     package func selects(_ container: ContainerStatus) -> Bool {
         guard stacks?.contains(container.stack) ?? true else { return false }
