@@ -78,6 +78,15 @@ import Testing
         #expect(during.refusals(for: Self.goal).map(\.next) == ["trivet db replace forum_1 copy"])
     }
 
+    @Test(arguments: [("old", "copy"), ("aside", "old")])
+    func `a database with tables of an unfinished swap is not offered for dropping`(aside: String, other: String) throws {
+        let record = #"["\#(aside)", "trivet is swapping tables/forum_1/\#(other)/out"]"#
+        let result = CommandResult(status: 0, output: "\(record)\n\(Self.output)")
+        let contents = try #require(DatabaseObservation.contents(result))
+        #expect(contents.extra(beside: Self.goal).databases.isEmpty)
+        #expect(contents.swap(using: "old")?.command == "trivet db replace forum_1 \(other)")
+    }
+
     @Test func `undeclared databases and accounts are listed`() throws {
         let contents = try #require(DatabaseObservation.contents(CommandResult(status: 0, output: Self.output)))
         let extra = contents.extra(beside: Self.goal)

@@ -64,6 +64,7 @@ package struct DatabaseClient: Workflow {
         let kept = extra(contents)
         report.keptDatabases = kept.databases
         report.keptUsers = kept.accounts
+        report.status.problems += contents.swaps.map { "\($0.problem); if it was interrupted, run `\($0.command)`" }
         guard spec.engine == .galera else { return }
         let alone = try await withDeadline(
             seconds: 5,

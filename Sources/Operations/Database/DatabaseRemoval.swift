@@ -42,6 +42,9 @@ package struct DatabaseRemoval: Workflow {
 
     private func dropDatabase(_ client: DatabaseClient, _ contents: DatabaseContents) throws -> String {
         guard !client.spec.databases.contains(where: { $0.name == name }) else { throw named("databases") }
+        if let swap = contents.swap(using: name) {
+            throw Failure(.refused, "nothing was dropped: \(swap.problem), and it needs \(name)", next: swap.command)
+        }
         guard client.extra(contents).databases.contains(name) else {
             throw Failure(.invalid, "there is no such database \(name)", next: "trivet db status")
         }

@@ -82,11 +82,17 @@ extension DatabaseContents {
         package var accounts: [String]
     }
 
-    /// Returns the databases and accounts that exist on the server but are not in the estate file.
+    /// Returns the unfinished swap that has a part of its tables in this database.
+    package func swap(using database: String) -> UnfinishedSwap? {
+        swaps.first { [$0.name, $0.other, $0.aside].contains(database) }
+    }
+
+    /// Returns the databases and accounts that exist on the server, and that neither the estate file nor a swap needs.
     package func extra(beside goal: DatabaseGoal) -> Extra {
         let known = Set(goal.accounts.map { "\($0.name)@\($0.place)" })
+        let needed = Set(goal.databases).union(DatabaseNames.ownDatabases)
         return Extra(
-            databases: databases.filter { !goal.databases.contains($0) && !DatabaseNames.ownDatabases.contains($0) },
+            databases: databases.filter { !needed.contains($0) && swap(using: $0) == nil },
             accounts: accounts.filter { !known.contains($0.id) && !DatabaseNames.foreign.contains($0.name) }.map(\.id)
         )
     }
