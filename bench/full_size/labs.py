@@ -184,6 +184,9 @@ class TrivetLab(Lab):
             # The example ends with its stacks. Automatic rebalancing would move tasks during a measurement.
             Path(source, "trivet.yaml").write_text(f"{self.example()}{entries}\nrebalance: off\n")
             self.up("--estate", f"{source}/trivet.yaml")
+        if self.subject == "released":
+            # That program does not accept `off` for these keys, which the lab adds.
+            self.estate.write_text(self.estate.read_text().replace("backup: off\nnotify: off\n", ""))
         if needs_package:
             run(["dpkg-deb", "--extract", str(self.package), str(self.directory / "package")])
 

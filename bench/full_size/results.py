@@ -54,17 +54,17 @@ def targets(figures: Figures) -> list[tuple[str, float]]:
     def value(figure: str, subject: str = "current") -> float:
         return float(median(figures.get(figure, {}).get(subject, {}).get("seconds", [math.nan])))
 
-    bounds = [("apply", 1.5 * value("apply", "swarm"))]
+    bounds = [("apply", 1.2 * value("apply", "swarm"))]
     for name in ("plan", "status"):
-        bounds.append((f"{name}, 60 containers", value(f"{name}, 60 containers", "released")))
+        bounds.append((f"{name}, 60 containers", 0.5 * value(f"{name}, 60 containers", "released")))
         bounds.append((f"first {name}, 60 containers", value(f"first {name}, 60 containers", "released")))
         bounds.append((f"{name}, 200 containers", value(f"{name}, 60 containers") * 200 / 60))
     for figure in ("rest: CPU of trivet in 30 s", "rest: CPU of mariadbd in 30 s"):
         bounds.append((figure, value(figure, "released")))
     for role in ("plain", "leader"):
         bounds.append((f"failover, {role}: last route", 4 + 1.5 * value("limit: routed containers")))
-        last_container = f"failover, {role}: last container"
-        bounds.append((last_container, 1.2 * value(last_container, "released")))
+        for figure in (f"failover, {role}: last route", f"failover, {role}: last container"):
+            bounds.append((figure, value(figure, "released")))
         for name in ("reboot", "nice-reboot"):
             bounds.append((f"{name}, {role}: last route", value(f"failover, {role}: last route")))
     return [(figure, bound) for figure, bound in bounds if not math.isnan(bound)]
