@@ -41,7 +41,9 @@ class Volumes(Suite):
         self.is_one_file = is_one_file
         self.is_filled = False
         self.size = f"one file of {50 * scale} MB" if is_one_file else f"{500 * scale:,} files"
-        self.generator = f"head -c {50 * scale}MB /dev/urandom > {PAYLOAD}" if is_one_file else small_files(500 * scale)
+        # Each write to ceph-fuse takes a round trip, so the blocks must be large.
+        large_file = f"dd if=/dev/urandom of={PAYLOAD} bs=5MB count={10 * scale} iflag=fullblock status=none"
+        self.generator = large_file if is_one_file else small_files(500 * scale)
 
     def pairs(self) -> list[Pair]:
         size, backups = self.size, self.start_backups
