@@ -78,7 +78,7 @@ def time_page(lab: Lab, path: str) -> Sample:
                 watch.check_limit()
                 output.write(chunk)
 
-    lab.await_backups()
+    lab.settle()
     with closing(Console(lab)) as console:
         return console.time(visit)
 
@@ -104,6 +104,6 @@ def time_action(lab: Lab, action: str, subject: str, answer: str = "") -> Sample
             watch.check_limit()
             time.sleep(0.1)
 
-    lab.await_backups()
+    lab.settle()
     with closing(Console(lab)) as console:
         return console.time(visit)

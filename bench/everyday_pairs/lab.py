@@ -19,7 +19,7 @@ from typing import Any
 from full_size.labs import LABS, PROJECT, TRIVET
 from full_size.processes import Failure, retry, run, say
 
-from .timing import Sample, end, timed
+from .timing import Sample, await_rest, end, timed
 
 # The benchmark's stacks, volumes, databases, users and secrets start with this word, and all that do are removed.
 PREFIX = "everyday"
@@ -150,15 +150,20 @@ class Lab:
         """Returns a command's JSON, also if the command reports a problem with exit code 1."""
         return json.loads(run(["sh", "-c", '"$@" || [ $? = 1 ]', "sh", TRIVET, *words, "--format", "json"]))
 
-    def time(self, words: Sequence[str], stdin: Path | None = None, codes: Container[int] = (0,)) -> Sample:
+    def settle(self) -> None:
         self.await_backups()
+        await_rest()
+
+    def time(self, words: Sequence[str], stdin: Path | None = None, codes: Container[int] = (0,)) -> Sample:
+        self.settle()
         return timed(words, self.output, stdin, codes, self.limit)
 
     def time_trivet(self, *words: str, stdin: Path | None = None, codes: Container[int] = (0,)) -> Sample:
+        self.settle()
         # Trivet closes idle connections, while those of the plain tools stay open.
         for host in self.hosts:
             self.trivet("host", "shell", host, "--", "true")
-        return self.time([TRIVET, *words], stdin, codes)
+        return timed([TRIVET, *words], self.output, stdin, codes, self.limit)
 
     def expect_output(self, text: str) -> None:
         """Checks that the last timed command has printed this text."""

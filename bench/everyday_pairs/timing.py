@@ -59,6 +59,19 @@ class Stopwatch:
         return self.last_output - self.start, self.silence, (CPUProfile.totals()[0] - self.busy) / TICKS
 
 
+def await_rest() -> None:
+    """Waits up to two minutes for a second in which a third of the machine is idle.
+
+    After a large write, the replicas and the log archive go on working, and would slow down the next command.
+    """
+    for _ in range(120):
+        busy, idle = CPUProfile.totals()
+        time.sleep(1)
+        later_busy, later_idle = CPUProfile.totals()
+        if 2 * (later_idle - idle) >= later_busy - busy:
+            return
+
+
 def end(process: subprocess.Popen[bytes]) -> None:
     """Ends a child that leads its own session, together with the programs that it has started."""
     if process.poll() is None:
