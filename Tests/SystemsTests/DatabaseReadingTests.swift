@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test(arguments: [("old", "copy"), ("aside", "old")])
-    func `a database with tables of an unfinished swap is not offered for dropping`(aside: String, other: String) throws {
+    func `a database of an unfinished swap is not offered for dropping`(aside: String, other: String) throws {
         let record = #"["\#(aside)", "trivet is swapping tables/forum_1/\#(other)/out"]"#
         let result = CommandResult(status: 0, output: "\(record)\n\(Self.output)")
         let contents = try #require(DatabaseObservation.contents(result))
