@@ -50,6 +50,7 @@ package struct LogQuery: Sendable, Equatable {
         return search
     }
 
+    /// Returns Docker's short form of the ID, which keeps a request with many containers small.
     package static func key(ofContainer id: String) -> String { String(id.prefix(12)) }
 
     package func selects(_ container: ContainerStatus) -> Bool {
