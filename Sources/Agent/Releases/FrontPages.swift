@@ -12,6 +12,8 @@ final class FrontPages: CancellableService {
         var requested: Set<String>
         /// The server error of each page that has responded, or an empty text for one that works.
         var failures: [String: String] = [:]
+        /// The start of the reading from which each page's state comes.
+        var visited: [String: TaskClock.Instant] = [:]
         /// Whether all requests have ended.
         var isComplete = false
     }
@@ -73,30 +75,72 @@ final class FrontPages: CancellableService {
     private func read(_ table: RoutingTable) async {
         let routes = table.withoutRelayedPorts.routes.filter { $0.isPaused != true && !$0.upstreams.isEmpty }
         let watches: [PageCheck] = settings().flatMap { $0.watches ?? [] }
-        // An old response says nothing about a page that is slow now.
-        let isRecent: Bool = reading.value.map { TaskClock.now - $0.at < .seconds(120) } ?? false
         var current = Reading(at: TaskClock.now, requested: Set(routes.map(\.host)))
-        if isRecent { current.failures = reading.value?.failures ?? [:] }
-        reading.put(current)
-        await withTaskGroup(of: (String, String?).self) { group in
-            for route in routes { group.addTask { (route.host, await self.failure(of: route, in: table, watches)) } }
-            for await (route, failure) in group {
-                current.failures[route] = failure
-                reading.put(current)
-            }
+        let earlier: Reading = reading.value ?? current
+        // An old response says nothing about a page that is slow now.
+        for (route, time) in earlier.visited where current.requested.contains(route) {
+            current.visited[route] = time
+            if current.at - time < .seconds(120) { current.failures[route] = earlier.failures[route] }
         }
-        current.failures = current.failures.filter { entry in routes.contains { $0.host == entry.key } }
+        reading.put(current)
+        let visitors: [String: PageVisitor] = visitors(of: routes, in: table)
+        let end: TaskClock.Instant = current.at + Timeouts.page
+        await Self.request(routes, lastVisited: earlier.visited, until: end) { route in
+            guard let visitor = visitors[route.stack] else { return nil }
+            return await Self.failure(of: route, by: visitor, watches)
+        } onResult: { (route: String, failure: String?) in
+            current.failures[route] = failure
+            current.visited[route] = current.at
+            reading.put(current)
+        }
         current.isComplete = true
         reading.put(current)
     }
 
+    private func visitors(of routes: [RoutingTable.Route], in table: RoutingTable) -> [String: PageVisitor] {
+        var visitors: [String: PageVisitor] = [:]
+        for stack in Set(routes.map(\.stack)) {
+            visitors[stack] = PageVisitor(context: context, table: table, stack: stack)
+            visitors[stack]?.deadline = Timeouts.page
+        }
+        return visitors
+    }
+
+    /// Visits a few routes of each service at a time, because hundreds at once could overload it. Those that have
+    /// waited longest come first, so that a slow service has all its routes visited in successive readings.
+    ///
+    /// - Parameter end: the time after which no further visit starts.
+    static func request(
+        _ routes: [RoutingTable.Route],
+        lastVisited: [String: TaskClock.Instant],
+        until end: TaskClock.Instant,
+        by visit: @escaping @Sendable (RoutingTable.Route) async -> String?,
+        onResult: (String, String?) -> Void
+    ) async {
+        let never = TaskClock.Instant(elapsed: .zero)
+        let ordered: [RoutingTable.Route] = routes.sorted { (one: RoutingTable.Route, other: RoutingTable.Route) in
+            (lastVisited[one.host] ?? never) < (lastVisited[other.host] ?? never)
+        }
+        await withTaskGroup(of: (RoutingTable.Route, String?).self) { group in
+            var waiting: [String: [RoutingTable.Route]] = [:]
+            for (service, own) in Dictionary(grouping: ordered, by: \.service) {
+                for route in own.prefix(PageVisitor.width) { group.addTask { (route, await visit(route)) } }
+                waiting[service] = own.dropFirst(PageVisitor.width).reversed()
+            }
+            while let (route, failure) = await group.next() {
+                onResult(route.host, failure)
+                guard TaskClock.now < end, let next = waiting[route.service]?.popLast() else { continue }
+                group.addTask { (next, await visit(next)) }
+            }
+        }
+    }
+
     /// Returns a page's server error on any task, an empty text if it works on all, or nil if one is too slow.
-    private func failure(of route: RoutingTable.Route, in table: RoutingTable, _ watches: [PageCheck]) async -> String?
+    private static func failure(of route: RoutingTable.Route, by visitor: PageVisitor, _ watches: [PageCheck]) async
+        -> String?
     {
-        var visitor = PageVisitor(context: context, table: table, stack: route.stack)
-        visitor.deadline = Timeouts.page
         guard !PageCheck.isErrorIntended(on: route.host, by: watches) else { return "" }
-        return await withTaskGroup(of: PageVisitor.Visit?.self) { [visitor] group in
+        return await withTaskGroup(of: PageVisitor.Visit?.self) { group in
             for index in route.upstreams.indices {
                 group.addTask { try? await visitor.visit([.frontPage(of: route.host)], at: .task(index)).first }
             }

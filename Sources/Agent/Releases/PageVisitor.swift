@@ -26,13 +26,14 @@ struct PageVisitor: Sendable {
     }
 
     /// The number of pages that are requested at the same time.
-    private static let width = 8
+    static let width = 8
 
     let table: RoutingTable
     let scope: ProbeScope
     /// The time that a page may take. Caddy waits 15 s for a task.
     var deadline = Duration.seconds(16)
     private let context: AgentContext
+    private let keys: [RouteKey]
 
     init(context: AgentContext, table: RoutingTable, stack: String) {
         let routes: [RoutingTable.Route] = table.withoutRelayedPorts.routes
@@ -41,6 +42,7 @@ struct PageVisitor: Sendable {
         scope = ProbeScope(own: routes.filter { $0.stack == stack }.map(\.host), others: others)
         self.context = context
         self.table = table
+        keys = table.keys
     }
 
     /// Returns the visits in the order of the checks.
@@ -76,7 +78,7 @@ struct PageVisitor: Sendable {
 
     private func request(_ visit: inout PageVisit, at destination: Destination) async throws -> Wire.Response {
         let page = visit.target
-        let key: RouteKey? = RouteKey.receiving(host: page.host, path: page.path, among: table.keys)
+        let key: RouteKey? = RouteKey.receiving(host: page.host, path: page.path, among: keys)
         let options = table.rules.options(of: key?.description ?? "")
         guard let key, options.isPlainHTTP, let task = task(of: key.description, at: destination) else {
             // The cookie passes the page's login, whose 401 would hide a broken application.

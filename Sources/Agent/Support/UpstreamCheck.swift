@@ -21,7 +21,7 @@ struct UpstreamCheck: Sendable {
 
     /// Returns the status of each route, with a problem if one of its upstreams refuses connections.
     func statuses(of table: RoutingTable) async -> [RouteStatus] {
-        let refusing = await refusing(table.routes.flatMap(\.upstreams))
+        let refusing = await refusing(table.routes.flatMap(\.upstreams).unique)
         return zip(table.statuses, table.routes).map { status, route in
             var status = status
             let hosts = route.upstreams.filter { refusing.contains($0) && !isYoung($0) }.map(\.node)

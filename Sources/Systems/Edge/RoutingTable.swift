@@ -3,7 +3,7 @@ package import Estate
 
 /// Maps routes to the tasks that currently serve them. The table does not depend on the order of its inputs.
 package struct RoutingTable: Sendable, Equatable, Codable {
-    package struct Upstream: Sendable, Equatable, Codable {
+    package struct Upstream: Sendable, Hashable, Codable {
         package var address: String
         package var port: Int
         package var task: String

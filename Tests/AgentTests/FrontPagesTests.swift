@@ -1,0 +1,40 @@
+import Synchronization
+import TestSupport
+import Testing
+import Timeouts
+
+@testable import Agent
+@testable import Systems
+
+@Suite(.testClock) struct FrontPagesTests {
+    private let routes: [RoutingTable.Route] = (0..<300).map {
+        RoutingTable.Route(host: "site\($0).example", stack: "shop", service: "shop_web", upstreams: [])
+    }
+
+    @Test func `a service with many routes gets eight requests at a time, and all routes get a result`() async {
+        let started = Mutex(0)
+        var results: [String: String] = [:]
+        await FrontPages.request(routes, lastVisited: [:], until: TaskClock.now + .seconds(10)) { route in
+            started.withLock { $0 += 1 }
+            return route.host
+        } onResult: { route, failure in
+            let count: Int = started.withLock { $0 }
+            #expect(count <= results.count + 8)
+            results[route] = failure
+        }
+        #expect(results.count == 300)
+        #expect(results.allSatisfy { $0.key == $0.value })
+    }
+
+    @Test func `the routes that a reading had no time for come first in the next one`() async {
+        var visited: [String: TaskClock.Instant] = [:]
+        for reading in 1...3 {
+            await FrontPages.request(routes, lastVisited: visited, until: TaskClock.now) { _ in
+                nil
+            } onResult: { route, _ in
+                visited[route] = TaskClock.Instant(elapsed: .seconds(reading))
+            }
+            #expect(visited.count == 8 * reading)
+        }
+    }
+}
