@@ -29,11 +29,23 @@ struct BackupScopeTests {
         let running = HostBackups(host: "c", offers: [server])
         let scope = BackupScope(names: [], dumps: [server, web])
         let gap = "dump/wiki_db was not backed up; its server may run on b, which does not respond"
-        #expect(scope.omissions(in: EstateBackups(hosts: [idle], missing: ["b": "off"])) == [gap])
-        #expect(scope.omissions(in: EstateBackups(hosts: [idle, running], missing: ["b": "off"])).isEmpty)
+        var known = EstateBackups(hosts: [idle], missing: ["b": "off"])
+        #expect(scope.omissions(in: known) == [gap])
+        #expect(BackupScope(names: ["wiki"], dumps: [server]).omissions(in: known) == [gap])
+        known.hosts.append(running)
+        #expect(scope.omissions(in: known).isEmpty)
         #expect(scope.omissions(in: EstateBackups(hosts: [idle])).isEmpty)
         let unread = BackupScope(names: [], dumps: nil)
         #expect(unread.omissions(in: EstateBackups(hosts: [running], missing: ["b": "off"])).count == 1)
+    }
+
+    @Test func `a backup fails if a service without a dump so far may run only on a silent host`() {
+        let scope = BackupScope(names: [], dumps: [BackupItem(.dump, "wiki_db"), BackupItem(.dump, "wiki_web")])
+        let known = EstateBackups(hosts: [HostBackups(host: "a")], missing: ["b": "off"])
+        let gap = "wiki_db may run on b, which does not respond; any database in it was not dumped"
+        #expect(scope.omissions(in: known, absent: ["wiki_db"]) == [gap])
+        #expect(scope.omissions(in: known, absent: nil).count == 1)
+        #expect(BackupScope(names: ["site_pages"]).omissions(in: known, absent: nil).isEmpty)
     }
 
     @Test func `a backup of a volume does not ask about databases`() {

@@ -1,3 +1,4 @@
+import AgentAPI
 import DataStores
 import EngineTypes
 import Escaping
@@ -16,10 +17,14 @@ extension BackupClient {
         let scope = try await makeScope(of: what)
         let outcome: SaveOutcome = try await follow(earlier.hosts.map(\.host)) { follower, _ in
             try await follower.request([], refreshing: scope.refresh(given: earlier.items))
-            let known = try await follower.awaitLists(fromAll: what.isEmpty) { scope.refresh(given: $0.items) }
-            let items = try await chosenItems(in: scope, among: known.items)
+            let awaitsAll: Bool = what.isEmpty || !scope.stacks.isEmpty
+            let known = try await follower.awaitLists(fromAll: awaitsAll) { scope.refresh(given: $0.items) }
+            // A service that fails over during the backup is not dumped, so it must be looked for now.
+            let omissions: [String] = scope.omissions(in: known, absent: try? await absentServices(beside: known))
+            let items = try await chosenItems(in: scope, among: known.items, explainingAbsenceBy: omissions)
             if acceptsSmaller { try await acceptSmallerDumps(of: items, on: known.hosts) }
-            return SaveOutcome(known: known, items: items, saved: try await follower.save(items, known: known))
+            let saved = try await follower.save(items, known: known)
+            return SaveOutcome(known: known, items: items, omissions: omissions, saved: saved)
         }
         let (known, items, saved) = (outcome.known, outcome.items, outcome.saved)
         let stacks: [StackData] = what.compactMap { scope.stacks[$0] }
@@ -33,7 +38,7 @@ extension BackupClient {
             + (saved.gone + stacks.flatMap(known.unavailableItems)).map { Self.refusal(of: $0, in: known) }
         let torn: [BackupItem] = saved.records.filter { $0.inconsistency != nil }.compactMap { $0.job.item }
         let unsaved: [String] = what.isEmpty ? known.unsaved : Self.unsaved(of: stacks.flatMap(\.items) + items, known)
-        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + unsaved + scope.omissions(in: known)
+        let gaps: [String] = torn.map { "the backup of \($0) is inconsistent" } + unsaved + outcome.omissions
         let all: [Failure] = failures + gaps.map { Failure(.refused, $0.visible, next: "trivet backup") }
         guard all.isEmpty else { throw Failures(all: all) }
         let read = saved.records.compactMap(\.read).reduce(0, +)
@@ -45,6 +50,7 @@ extension BackupClient {
         /// The hosts' report from before the backups.
         let known: EstateBackups
         let items: [BackupItem]
+        let omissions: [String]
         let saved: BackupFollower.Saved
     }
 
@@ -52,11 +58,10 @@ extension BackupClient {
         let estate = try workspace.draft()
         var scope = BackupScope(names: names)
         for name in names { if let stack = try? await stack(named: name) { scope.stacks[name] = stack } }
-        if names.isEmpty {
-            let running: [String] = estate.stacks.filter { !$0.isPaused }.map(\.name)
-            let stacks: [Stack]? = try? await workspace.intent().stacks.filter { running.contains($0.name) }
-            scope.dumps = stacks?.flatMap { StackData($0, in: estate).items }.filter { $0.kind == .dump }
-        }
+        var stacks: [StackData]? = names.compactMap { scope.stacks[$0] }
+        if names.isEmpty { stacks = try? await workspace.intent().stacks.map { StackData($0, in: estate) } }
+        let running: [String] = estate.stacks.filter { !$0.isPaused }.map(\.name)
+        scope.dumps = stacks?.filter { running.contains($0.stack) }.flatMap(\.items).filter { $0.kind == .dump }
         for database in estate.database?.databases ?? [] {
             scope.databases.append(BackupItem(.database, database.name))
         }
@@ -66,11 +71,24 @@ extension BackupClient {
         return scope
     }
 
-    private func chosenItems(in scope: BackupScope, among known: [BackupItem]) async throws -> [BackupItem] {
+    /// Returns the services with files that may run on a host that is missing from the report.
+    private func absentServices(beside known: EstateBackups) async throws -> Set<String> {
+        guard !known.missing.isEmpty else { return [] }
+        let services: [ServiceStatus] = try await agents.get(SwarmAPI.services)
+        let seen: EstateContainers = try await agents.get(SwarmAPI.estateContainers)
+        let running = seen.containers.filter { $0.state == .running && known.missing[$0.host] == nil }
+        let wanted: [String] = services.filter { $0.keepsFiles == true && $0.desired > 0 }.map(\.name)
+        return Set(wanted).subtracting(running.map { "\($0.stack)_\($0.service)" })
+    }
+
+    private func chosenItems(in scope: BackupScope, among known: [BackupItem], explainingAbsenceBy omissions: [String])
+        async throws -> [BackupItem]
+    {
         guard !scope.names.isEmpty else { return known }
         var items: [BackupItem] = []
         for name in scope.names {
             var found: [BackupItem] = scope.items(named: name, among: known)
+            if found.isEmpty, scope.stacks[name] != nil, !omissions.isEmpty { continue }
             // The general search explains why a name stands for nothing.
             if found.isEmpty { found = try await find(name, among: known) }
             items += found

@@ -11,7 +11,7 @@ struct BackupScope: Sendable {
     /// The databases in the estate file. The hosts do not list those that were empty when they last looked.
     var databases: [BackupItem] = []
     /// One possible dump for each service, because only its host knows whether it is a database server. The list is
-    /// empty if the operator has named the data, and nil if the stacks' files cannot be read.
+    /// nil if the stacks' files cannot be read.
     var dumps: [BackupItem]? = []
 
     /// Returns the items of a name. A stack's name includes its other data even if its database has that name too,
@@ -21,20 +21,26 @@ struct BackupScope: Sendable {
         return BackupItem.named(name, among: known) + known.filter { stack?.contains($0) == true }
     }
 
-    /// Returns a sentence for each kind of data that a backup of everything leaves out, because no host could list it.
-    func omissions(in known: EstateBackups) -> [String] {
-        guard names.isEmpty else { return [] }
-        return unlistedKinds(in: known) + known.silentHosts + unseenDumps(in: known)
+    /// Returns a sentence for each kind of data that the backup leaves out, because no host could list it.
+    ///
+    /// - Parameter absent: the services with files that run on none of the hosts that respond, or nil if that is unknown.
+    func omissions(in known: EstateBackups, absent: Set<String>? = []) -> [String] {
+        let unseen: [String] = unseenDumps(in: known, absent: absent)
+        return names.isEmpty ? unlistedKinds(in: known) + known.silentHosts + unseen : unseen
     }
 
     /// Only the host that runs a stack's database server offers its dump.
-    private func unseenDumps(in known: EstateBackups) -> [String] {
-        guard !known.missing.isEmpty else { return [] }
+    private func unseenDumps(in known: EstateBackups, absent: Set<String>?) -> [String] {
+        guard !known.missing.isEmpty, dumps != [] else { return [] }
         let hosts: String = known.missing.keys.sorted().joined(separator: " or ")
-        guard let dumps else { return ["\(hosts) does not respond, and may run a stack's database server"] }
+        guard let dumps, let absent else { return ["\(hosts) does not respond, and may run a stack's database server"] }
         let offered = Set(known.items)
-        let unseen: [BackupItem] = dumps.filter { !offered.contains($0) && known.saved($0) != nil }
-        return unseen.map { "\($0) was not backed up; its server may run on \(hosts), which does not respond" }
+        let unseen: [BackupItem] = dumps.filter { !offered.contains($0) && known.settings?.excludes($0) != true }
+        return unseen.compactMap { (dump: BackupItem) -> String? in
+            let place = "may run on \(hosts), which does not respond"
+            if known.saved(dump) != nil { return "\(dump) was not backed up; its server \(place)" }
+            return absent.contains(dump.service) ? "\(dump.service) \(place); any database in it was not dumped" : nil
+        }
     }
 
     private func unlistedKinds(in known: EstateBackups) -> [String] {
