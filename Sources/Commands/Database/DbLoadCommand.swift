@@ -10,6 +10,8 @@ import Trust
 import Workspace
 
 struct DbLoadCommand: AsyncParsableCommand {
+    private typealias Input = (descriptor: Int32, size: Int?)
+
     static let configuration = CommandConfiguration(
         commandName: "load",
         abstract: "Load a database from an SQL dump or from another server.",
@@ -61,26 +63,29 @@ struct DbLoadCommand: AsyncParsableCommand {
         let context = try estate.context(assumeYes: yes)
         // Piping SQL into the command counts as confirmation.
         let isPiped = file == nil && from == nil && !Terminal.isInteractive
+        let input: Input = try file.map(Self.opened) ?? (STDIN_FILENO, nil)
+        if from == nil, form == .plain { try DumpStart.check(input.descriptor, named: inputName, for: database) }
         if let access = try await PostgresAccess.meant(context, database: database) {
-            return try await access.load(postgresSource(context), into: database, isAgreed: isPiped)
+            return try await access.load(postgresSource(input, context), into: database, isAgreed: isPiped)
         }
         let client = try DatabaseClient(context)
         try client.database(database)
-        let source = try await source(client)
+        let source = try await source(input, client)
         try await client.load(source, into: database, asRoot: root, isDirect: direct, isAgreed: isPiped)
     }
 
-    private func source(_ client: DatabaseClient) async throws -> DatabaseLoading.Source {
+    private var inputName: String { file ?? "standard input" }
+    private var form: DatabaseLoad.Form { DatabaseLoad.Form(file: file ?? "") }
+
+    private func source(_ input: Input, _ client: DatabaseClient) async throws -> DatabaseLoading.Source {
         if let from {
             let server = try DatabaseSource(from)
             return .server(server, password: try await password(of: "\(server.user) at \(server.host)", client.context))
         }
-        guard let file else { return .file(STDIN_FILENO, total: nil, form: .plain, name: "standard input") }
-        let (descriptor, size) = try Self.opened(file)
-        return .file(descriptor, total: size, form: .init(file: file), name: file)
+        return .file(input.descriptor, total: input.size, form: form, name: inputName)
     }
 
-    private func postgresSource(_ context: OperationContext) async throws -> PostgresLoadSource {
+    private func postgresSource(_ input: Input, _ context: OperationContext) async throws -> PostgresLoadSource {
         guard !root, !direct else {
             let next = "to run SQL in the current database, pipe it to `trivet db shell \(database)`"
             throw Failure(.invalid, "--root and --direct apply only to MariaDB", next: next)
@@ -89,11 +94,10 @@ struct DbLoadCommand: AsyncParsableCommand {
             let url = try PostgresURL(from)
             return .server(url, password: try await password(of: url.login, context))
         }
-        let (descriptor, size) = try file.map(Self.opened) ?? (STDIN_FILENO, nil)
-        return .file(descriptor, total: size)
+        return .file(input.descriptor, total: input.size)
     }
 
-    private static func opened(_ file: String) throws -> (descriptor: Int32, size: Int?) {
+    private static func opened(_ file: String) throws -> Input {
         let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw HostFile.systemFailure("opening \(file)") }
         return (descriptor, Inode(descriptor: descriptor).flatMap { $0.kind == .file ? $0.size : nil })

@@ -1,3 +1,4 @@
+import Engines
 import Hosts
 import Planning
 import Synchronization
@@ -21,16 +22,12 @@ struct PostgresDumpReader: Sendable {
             return try await source()
         }
         let restore: [String] = [installation.path(of: "pg_restore"), "--create", "--file", "-"]
-        if start.starts(with: [0x1f, 0x8b]) {
-            try await read(whole, decompressedBy: ["gzip", "-dc"], into: sink)
-        } else if start.starts(with: [0x28, 0xb5, 0x2f, 0xfd]) {
-            try await read(whole, decompressedBy: ["zstd", "-dcq"], into: sink)
-        } else if start.starts(with: "PGDMP".utf8) {
-            try await convert(whole, by: restore, into: sink)
-        } else if start.starts(with: "toc.d".utf8) {
-            try await convert(whole, by: restore + ["--format", "tar"], into: sink)
-        } else {
-            while let bytes = try await whole() { try await sink(bytes) }
+        switch DumpPacking(start: start) {
+        case .gzip: try await read(whole, decompressedBy: ["gzip", "-dc"], into: sink)
+        case .zstd: try await read(whole, decompressedBy: ["zstd", "-dcq"], into: sink)
+        case .archive: try await convert(whole, by: restore, into: sink)
+        case .tar: try await convert(whole, by: restore + ["--format", "tar"], into: sink)
+        case nil: while let bytes = try await whole() { try await sink(bytes) }
         }
     }
 

@@ -11,8 +11,9 @@ package struct DumpGuard: Sendable {
     package static let mariaDBLine = 256 << 20
     /// The most memory that PostgreSQL allocates for a statement or a row.
     package static let postgresLine = 1 << 30
+    /// The number of bytes by which the start is judged.
+    package static let startLength = 512
 
-    private static let startLength = 512
     /// No statement begins with a longer word.
     private static let longestWord = 32
     private static let byteOrderMark = Array("\u{FEFF}".utf8)
