@@ -1,6 +1,8 @@
 import AsyncHTTPClient
+import Escaping
 import NIOCore
 import NIOPosix
+import NIOSSL
 import SystemPackage
 
 /// Translates errors of the HTTP libraries into familiar messages, such as `Connection refused`.
@@ -14,6 +16,7 @@ enum HTTPErrorMessage {
         case ChannelError.connectTimeout: return "the connection timed out"
         case let error as HTTPClientError where error == .remoteConnectionClosed:
             return "the server closed the connection"
+        case NIOSSLError.handshakeFailed, is BoringSSLError: return TLSFailure.text(of: "\(error)")
         default: return "\(error)"
         }
     }

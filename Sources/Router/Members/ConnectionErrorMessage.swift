@@ -14,15 +14,8 @@ enum ConnectionErrorMessage {
             error.connectionErrors.first.map { of($0.error) } ?? "no address was found"
         case ChannelError.connectTimeout: "the connection timed out"
         case is ChannelError: "the connection was closed"
-        case is NIOSSLError, is BoringSSLError: "TLS failed" + reason("\(error)")
+        case is NIOSSLError, is BoringSSLError: TLSFailure.text(of: "\(error)")
         default: "the connection failed"
         }
-    }
-
-    /// Extracts the reason from a BoringSSL error such as `…:OPENSSL_internal:CERTIFICATE_VERIFY_FAILED at …`.
-    private static func reason(_ words: String) -> String {
-        guard let mark = words.firstRange(of: "OPENSSL_internal:") else { return "" }
-        let name = words[mark.upperBound...].prefix { $0.isLetter || $0 == "_" }
-        return ": " + name.lowercased().replacingBytes("_", with: " ")
     }
 }
