@@ -39,11 +39,12 @@ struct ApplyCommand: AsyncParsableCommand {
         300
 
     func run() async throws {
-        try await EstateChange(
+        let change = try EstateChange(
             estate.context(assumeYes: yes),
             selection: options.selection(),
             hostNames: options.hosts,
             takesOver: takeOver
-        ).apply(timeout: timeout, allowsRemovals: allowRemovals)
+        )
+        try await Terminal.whileBusy { try await change.apply(timeout: timeout, allowsRemovals: allowRemovals) }
     }
 }

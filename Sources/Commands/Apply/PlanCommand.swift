@@ -44,7 +44,7 @@ struct PlanCommand: AsyncParsableCommand {
             hostNames: options.hosts,
             takesOver: takeOver
         )
-        let preview = try await change.preview()
+        let preview = try await Terminal.whileBusy { try await change.preview() }
         let plan = preview.plan
         switch format {
         case .text where preview.servers?.requests.isEmpty == true: break

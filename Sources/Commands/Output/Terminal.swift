@@ -29,7 +29,7 @@ enum Terminal {
 
     /// Runs `body`, and shows the passing time whenever it prints nothing for almost two seconds.
     static func whileBusy<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
-        write("")
+        if silence.withLock({ $0.depth }) == 0 { write("") }
         silence.withLock { $0.depth += 1 }
         let ticking = Task {
             while (try? await Task.sleep(for: .milliseconds(100))) != nil {

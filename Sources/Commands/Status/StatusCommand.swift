@@ -43,7 +43,7 @@ struct StatusCommand: AsyncParsableCommand {
         let workspace = context.workspace
         let isText = format == .text
         async let closed: [Note] = isText ? workspace.ingressWarnings() : []
-        let status = try await EstateClient(context).status(withPages: true)
+        let status = try await Terminal.whileBusy { try await EstateClient(context).status(withPages: true) }
         switch format {
         case .json: try Listing.json(status)
         case .text: print(StatusText.render(status, closed: await closed, estate: try? workspace.draft()))
