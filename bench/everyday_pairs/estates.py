@@ -20,6 +20,7 @@ from .volumes import PAYLOAD, small_files
 
 # The exit code of `trivet plan --exit-code` if there are changes.
 CHANGES = 3
+NAMES = 30
 
 
 class Builds(Suite):
@@ -62,7 +63,7 @@ class CrowdedEstate(Suite):
     volume = f"{stack}_data"
 
     def pairs(self) -> list[Pair]:
-        self.route_count, self.database_count = 30 * self.scale, 4 * self.scale
+        self.route_count, self.database_count = NAMES * self.scale, 4 * self.scale
         size = f"{self.route_count} routes, {self.database_count} more databases per engine"
         inspecting = "docker node ls, docker service ls, ceph status"
         volume = f"100 files beside {2 * self.database_count} databases"
@@ -81,9 +82,12 @@ class CrowdedEstate(Suite):
 
     def write_routes(self) -> None:
         self.domain = f"{PREFIX}-{secrets.token_hex(4)}.example"
-        self.routes = [f"site{number}.{self.domain}" for number in range(self.route_count)]
+        # The lab's certificate authority hangs under hundreds of orders, so the larger input has more paths instead.
+        paths = ["", *(f"/part{number}" for number in range(1, self.scale))]
+        self.routes = [f"site{number}.{self.domain}{path}" for number in range(NAMES) for path in paths]
         service = {"image": f"{IMAGES}/almanac:1", "healthcheck": HEALTH_CHECK, "volumes": ["data:/data"]}
-        entries = ", ".join(f"{route}: 'web:80'" for route in self.routes)
+        plain, stripped = "'web:80'", "{ to: 'web:80', strip: true }"
+        entries = ", ".join(f"{route}: {stripped if '/' in route else plain}" for route in self.routes)
         self.lab.write_stack(self.stack, {"web": service}, ["data"], f"routes: {{ {entries} }}")
 
     def set_up(self) -> None:
@@ -128,7 +132,7 @@ class CrowdedEstate(Suite):
 
     def probe(self) -> Sample:
         sample = self.lab.time_trivet("routes", "--format", "json", codes=(0, 1))
-        routes = [route for route in json.loads(self.lab.output.read_text()) if route["name"].endswith(self.domain)]
+        routes = [route for route in json.loads(self.lab.output.read_text()) if self.domain in route["name"]]
         expect("the number of working routes", sum(route.get("answer") == 200 for route in routes), self.route_count)
         return sample
 
