@@ -31,7 +31,7 @@ struct BackupScopeTests {
         let gap = "dump/wiki_db was not backed up; its server may run on b, which does not respond"
         var known = EstateBackups(hosts: [idle], missing: ["b": "off"])
         #expect(scope.omissions(in: known) == [gap])
-        #expect(BackupScope(names: ["wiki"], dumps: [server]).omissions(in: known) == [gap])
+        #expect(BackupScope(names: ["wiki"], dumps: [server]).omissions(in: known, absent: nil) == [gap])
         known.hosts.append(running)
         #expect(scope.omissions(in: known).isEmpty)
         #expect(scope.omissions(in: EstateBackups(hosts: [idle])).isEmpty)

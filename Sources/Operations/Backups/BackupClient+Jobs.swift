@@ -15,12 +15,14 @@ extension BackupClient {
     package func save(_ what: [String], acceptsSmaller: Bool = false) async throws {
         let earlier = try await report()
         let scope = try await makeScope(of: what)
+        // A service that fails over after the hosts have listed their data is not dumped, so look for it before that.
+        let absent: Set<String>? = scope.dumps == [] ? [] : try? await absentServices(beside: earlier)
         let outcome: SaveOutcome = try await follow(earlier.hosts.map(\.host)) { follower, _ in
             try await follower.request([], refreshing: scope.refresh(given: earlier.items))
             let awaitsAll: Bool = what.isEmpty || !scope.stacks.isEmpty
             let known = try await follower.awaitLists(fromAll: awaitsAll) { scope.refresh(given: $0.items) }
-            // A service that fails over during the backup is not dumped, so it must be looked for now.
-            let omissions: [String] = scope.omissions(in: known, absent: try? await absentServices(beside: known))
+            let isNewLoss: Bool = known.missing.keys.contains { earlier.missing[$0] == nil }
+            let omissions: [String] = scope.omissions(in: known, absent: isNewLoss ? nil : absent)
             let items = try await chosenItems(in: scope, among: known.items, explainingAbsenceBy: omissions)
             if acceptsSmaller { try await acceptSmallerDumps(of: items, on: known.hosts) }
             let saved = try await follower.save(items, known: known)

@@ -31,16 +31,19 @@ struct BackupScope: Sendable {
 
     /// Only the host that runs a stack's database server offers its dump.
     private func unseenDumps(in known: EstateBackups, absent: Set<String>?) -> [String] {
-        guard !known.missing.isEmpty, dumps != [] else { return [] }
+        guard !known.missing.isEmpty else { return [] }
         let hosts: String = known.missing.keys.sorted().joined(separator: " or ")
-        guard let dumps, let absent else { return ["\(hosts) does not respond, and may run a stack's database server"] }
+        let doubt = "\(hosts) does not respond, and may run a stack's database server"
+        guard let dumps else { return [doubt] }
         let offered = Set(known.items)
         let unseen: [BackupItem] = dumps.filter { !offered.contains($0) && known.settings?.excludes($0) != true }
-        return unseen.compactMap { (dump: BackupItem) -> String? in
-            let place = "may run on \(hosts), which does not respond"
+        let place = "may run on \(hosts), which does not respond"
+        let sentences: [String] = unseen.compactMap { (dump: BackupItem) -> String? in
             if known.saved(dump) != nil { return "\(dump) was not backed up; its server \(place)" }
+            guard let absent else { return doubt }
             return absent.contains(dump.service) ? "\(dump.service) \(place); any database in it was not dumped" : nil
         }
+        return sentences.unique
     }
 
     private func unlistedKinds(in known: EstateBackups) -> [String] {
