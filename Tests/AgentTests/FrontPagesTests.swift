@@ -11,7 +11,7 @@ import Timeouts
         RoutingTable.Route(host: "site\($0).example", stack: "shop", service: "shop_web", upstreams: [])
     }
 
-    @Test func `a service with many routes gets eight requests at a time, and all routes get a result`() async {
+    @Test func `a service with many routes gets 32 requests at a time, and all routes get a result`() async {
         let started = Mutex(0)
         var results: [String: String] = [:]
         await FrontPages.request(routes, lastVisited: [:], until: TaskClock.now + .seconds(10)) { route in
@@ -19,7 +19,7 @@ import Timeouts
             return route.host
         } onResult: { route, failure in
             let count: Int = started.withLock { $0 }
-            #expect(count <= results.count + 8)
+            #expect(count <= results.count + 32)
             results[route] = failure
         }
         #expect(results.count == 300)
@@ -34,7 +34,7 @@ import Timeouts
             } onResult: { route, _ in
                 visited[route] = TaskClock.Instant(elapsed: .seconds(reading))
             }
-            #expect(visited.count == 8 * reading)
+            #expect(visited.count == 32 * reading)
         }
     }
 }

@@ -25,6 +25,9 @@ final class FrontPages: CancellableService {
         static let failover = Duration.seconds(12)
     }
 
+    /// The number of a service's routes that are visited at the same time. The status waits only for about one round.
+    private static let width = 32
+
     private let context: AgentContext
     private let settings: @Sendable () -> [StackUpdates]
     private let wanted = WakeSignal()
@@ -106,7 +109,7 @@ final class FrontPages: CancellableService {
         return visitors
     }
 
-    /// Visits a few routes of each service at a time, because hundreds at once could overload it. Those that have
+    /// Visits only some routes of each service at a time, because hundreds could overload it. Those that have
     /// waited longest come first, so that a slow service has all its routes visited in successive readings.
     ///
     /// - Parameter end: the time after which no further visit starts.
@@ -124,8 +127,8 @@ final class FrontPages: CancellableService {
         await withTaskGroup(of: (RoutingTable.Route, String?).self) { group in
             var waiting: [String: [RoutingTable.Route]] = [:]
             for (service, own) in Dictionary(grouping: ordered, by: \.service) {
-                for route in own.prefix(PageVisitor.width) { group.addTask { (route, await visit(route)) } }
-                waiting[service] = own.dropFirst(PageVisitor.width).reversed()
+                for route in own.prefix(width) { group.addTask { (route, await visit(route)) } }
+                waiting[service] = own.dropFirst(width).reversed()
             }
             while let (route, failure) = await group.next() {
                 onResult(route.host, failure)

@@ -26,7 +26,7 @@ struct PageVisitor: Sendable {
     }
 
     /// The number of pages that are requested at the same time.
-    static let width = 8
+    private static let width = 8
 
     let table: RoutingTable
     let scope: ProbeScope

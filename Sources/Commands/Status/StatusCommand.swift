@@ -53,7 +53,8 @@ struct StatusCommand: AsyncParsableCommand {
     }
 
     private func show(_ name: String, in context: OperationContext) async throws {
-        let (summary, isEstateWell) = try await StackInspection(context).summary(of: name)
+        let inspection = StackInspection(context)
+        let (summary, isEstateWell) = try await Terminal.whileBusy { try await inspection.summary(of: name) }
         try Listing.print(summary, as: format, text: StackText.render(summary, isEstateWell: isEstateWell))
         if !summary.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
