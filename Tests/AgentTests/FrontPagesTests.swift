@@ -26,6 +26,14 @@ import Timeouts
         #expect(results.allSatisfy { $0.key == $0.value })
     }
 
+    @Test func `the alert's requests wait while a failover starts tasks, but not for ever`() {
+        var table = RoutingTable(routes: [routes[0]])
+        #expect(FrontPages.awaitsFailover(table, after: .seconds(5)))
+        #expect(!FrontPages.awaitsFailover(table, after: .seconds(15)))
+        table.routes[0].upstreams = [.init(address: "10.0.0.1", port: 80, task: "task", node: "kestrel")]
+        #expect(!FrontPages.awaitsFailover(table, after: .seconds(5)))
+    }
+
     @Test func `the routes that a reading had no time for come first in the next one`() async {
         var visited: [String: TaskClock.Instant] = [:]
         for reading in 1...3 {

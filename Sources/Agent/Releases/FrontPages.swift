@@ -70,9 +70,18 @@ final class FrontPages: CancellableService {
             let isHostLost: Bool = !context.suspects.current.isEmpty
             lostSince.put(isHostLost ? lostSince.value ?? TaskClock.now : nil)
             guard isHostLost || isWanted.value, let table = await context.table.current() else { continue }
+            if !isWanted.value, let since = lostSince.value, Self.awaitsFailover(table, after: TaskClock.now - since) {
+                continue
+            }
             isWanted.put(false)
             await read(table)
         }
+    }
+
+    /// Whether routes still wait for new tasks. Requests would slow those down, and the alert could not use their results.
+    static func awaitsFailover(_ table: RoutingTable, after elapsed: Duration) -> Bool {
+        let routes: [RoutingTable.Route] = table.withoutRelayedPorts.routes
+        return elapsed < Timeouts.failover && routes.contains { $0.isPaused != true && $0.upstreams.isEmpty }
     }
 
     private func read(_ table: RoutingTable) async {
