@@ -69,7 +69,8 @@ class Lab(ABC):
         run([TRIVET, "lab", verb, "--name", self.name, *words])
 
     def up(self, *options: str) -> None:
-        self.control("up", *options)
+        # Three hosts that start sixty containers on two cores may need longer to boot than the lab waits.
+        retry(partial(self.control, "up", *options), seconds=180)
         if self.subject != "current":
             run([str(PROJECT / "bench/helpers/name-hosts"), self.name])
 
