@@ -41,6 +41,15 @@ import Testing
         #expect(!body.isOver)
     }
 
+    @Test func `a deadline that expires before the caller waits still reaches it`() async {
+        let outcome = DeadlineOutcome<Int>()
+        outcome.complete(.failure(Self.expired))
+        outcome.complete(.success(7))
+        await #expect(throws: Self.expired) {
+            try await withCheckedThrowingContinuation { outcome.setContinuation($0) }
+        }
+    }
+
     @Test func `work that is cancelled at the deadline throws the expiry error`() async {
         let (never, hold) = AsyncStream.makeStream(of: Void.self)
         defer { hold.finish() }

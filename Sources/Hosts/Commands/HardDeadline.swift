@@ -16,7 +16,7 @@ package func withHardDeadline<Value: Sendable>(
     onExpiry: @escaping @Sendable () -> Failure,
     isExtended: @escaping @Sendable () async -> Bool = { false }
 ) async throws -> Value {
-    let outcome = Outcome<Value>()
+    let outcome = DeadlineOutcome<Value>()
     let work = Task { try await body() }
     let timer = Task {
         repeat { try await TaskClock.awaitTimeout(.seconds(seconds)) } while await isExtended()
@@ -41,26 +41,37 @@ package func withHardDeadline<Value: Sendable>(
 }
 
 /// Resumes a continuation with the first result that arrives, and ignores later results.
-private final class Outcome<Value: Sendable>: Sendable {
+final class DeadlineOutcome<Value: Sendable>: Sendable {
     private struct State {
         var continuation: CheckedContinuation<Value, any Error>?
         var failure: Failure?
+        /// The first result, which may arrive before the continuation does.
+        var result: Result<Value, any Error>?
     }
 
     private let state = Mutex(State())
 
     func setContinuation(_ continuation: CheckedContinuation<Value, any Error>) {
         state.withLock { $0.continuation = continuation }
+        deliver()
     }
 
     /// Records a timeout, which replaces any result that arrives afterwards.
     func overrule(_ failure: Failure) { state.withLock { $0.failure = failure } }
 
     func complete(_ result: Result<Value, any Error>) {
-        let (continuation, failure) = state.withLock { state in
-            defer { state.continuation = nil }
-            return (state.continuation, state.failure)
+        state.withLock { state in
+            guard state.result == nil else { return }
+            state.result = state.failure.map { .failure($0) } ?? result
         }
-        continuation?.resume(with: failure.map { .failure($0) } ?? result)
+        deliver()
+    }
+
+    private func deliver() {
+        let (continuation, result) = state.withLock { state in
+            defer { if state.result != nil { state.continuation = nil } }
+            return (state.continuation, state.result)
+        }
+        if let result { continuation?.resume(with: result) }
     }
 }
